@@ -9,25 +9,34 @@
 //! | the title of a lesson | [`plain`] |
 //! | the prose of a lesson | `components::prose` |
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 
-use gloo::console;
 use hashslot_lab::reading::COURSE_PAGE;
 use hashslot_message::{Locale, Message, Piece, join_sentences};
+use hashslot_translation::po::PoError;
 use hashslot_translation::{Domain, Language, Translation};
-use js_sys::Reflect;
+use js_sys::{Array, Reflect};
+use wasm_bindgen::prelude::wasm_bindgen;
 use yew::Html;
 
 use crate::texts;
 
 thread_local! {
     static TRANSLATION: OnceCell<&'static Translation> = const { OnceCell::new() };
+    static ERRORS: RefCell<Vec<(String, PoError)>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Sets the language of this thread, before any text is rendered. `files` are the names and texts
-/// of its PO files. One that does not parse is reported on the console, and its text stays English.
+/// of its PO files. The text of one that does not parse stays English; see [`po_errors`].
 pub fn install(tag: &str, files: impl IntoIterator<Item = (String, String)>) {
     TRANSLATION.with(|cell| cell.get_or_init(|| load(tag, files)).language());
+}
+
+/// Takes `[name, error]` for each PO file that did not parse. `page.js` shows them.
+#[wasm_bindgen]
+pub fn po_errors() -> Array {
+    let errors = ERRORS.take().into_iter();
+    errors.map(|(name, error)| Array::of2(&name.into(), &error.to_string().into())).collect()
 }
 
 fn load(tag: &str, files: impl IntoIterator<Item = (String, String)>) -> &'static Translation {
@@ -38,7 +47,7 @@ fn load(tag: &str, files: impl IntoIterator<Item = (String, String)>) -> &'stati
         if let Some(Err(error)) =
             Domain::of_file(&name).map(|domain| translation.add(domain, &text))
         {
-            console::error!(format!("{name}: {error}"));
+            ERRORS.with_borrow_mut(|errors| errors.push((name, error)));
         }
     }
     Box::leak(Box::new(translation))

@@ -11,7 +11,7 @@ const OFFERED = [ENGLISH, ...TRANSLATED];
 // A choice belongs to the site, not to one student or class.
 const PREFIX = prefixOf();
 const TAB_KEY = `${PREFIX}language`;
-// The PO files that the wasm module reads.
+// The PO files that the wasm module reads. sw.js lists them too.
 const LAB_FILES = ["messages.po", "levels.po", "incidents.po", "lessons.po", "answers.po"];
 const PLURAL_CATEGORIES = ["zero", "one", "two", "few", "many", "other"];
 
@@ -43,8 +43,18 @@ function tabLanguage(tag) {
   }
 }
 
+/**
+ * Whether a browser has added `tag` as the fallback of an earlier one. The zh of "zh-TW,zh" asks
+ * for no other script than zh-TW does.
+ * @param {string} tag
+ * @param {number} index
+ */
+const isFallback = (tag, index) =>
+  navigator.languages.slice(0, index).some((earlier) => earlier.startsWith(`${tag}-`));
+
+const requested = navigator.languages.filter((tag, index) => !isFallback(tag, index));
 const chosen = [tabLanguage(), read("language", PREFIX)].find((tag) => OFFERED.includes(tag));
-const preferred = chosen ?? navigator.languages.map(offerFor).find(Boolean) ?? ENGLISH;
+const preferred = chosen ?? requested.map(offerFor).find(Boolean) ?? ENGLISH;
 const isLab = document.querySelector("#app") !== null;
 
 export const LANGUAGE = isLab ? preferred : document.documentElement.lang;
@@ -58,6 +68,47 @@ export const IS_TRANSLATED = TRANSLATED.includes(LANGUAGE);
 export const pathOf = (english) =>
   IS_TRANSLATED ? english.replace(/\.\w+$/, `.${LANGUAGE}$&`) : english;
 
+/** @type {Record<string, string[]>} */
+const messages = {};
+
+/**
+ * Shows a translator why a file cannot be read.
+ * @param {string} file
+ * @param {string} error In English, with the line.
+ */
+export function reportFile(file, error) {
+  const element = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const list = document.querySelector("#file-errors") ?? element("div", { id: "file-errors" });
+  const notice = element("div", { className: "notice", role: "alert" });
+  const text = element("p");
+  text.append(
+    t("The page cannot read {file}, so the texts of this file are in English.", { file }),
+    element("span", { lang: ENGLISH, textContent: error }),
+  );
+  const close = element("button", { className: "close", type: "button", textContent: "\u00d7" });
+  close.ariaLabel = t("Close this notice");
+  close.addEventListener("click", () => notice.remove());
+  notice.append(text, close);
+  list.append(notice);
+  document.body.append(list);
+}
+
+/**
+ * Decodes UTF-8. Reports a file in another encoding, and returns undefined for it.
+ * @param {string} file
+ * @param {ArrayBuffer} bytes
+ * @returns {string | undefined}
+ */
+function decode(file, bytes) {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    const before = new TextDecoder().decode(bytes).split("\ufffd")[0];
+    reportFile(file, `line ${before.split("\n").length}: wrong encoding: save the file as UTF-8`);
+    return undefined;
+  }
+}
+
 /**
  * Fetches a file in the page's language. It is always revalidated, so a translator can edit it.
  * @param {string} english
@@ -66,7 +117,7 @@ export const pathOf = (english) =>
 async function fetchText(english) {
   const url = new URL(pathOf(english), ROOT);
   const response = await fetch(url, { cache: "no-cache" }).catch(() => undefined);
-  return response?.ok ? response.text() : undefined;
+  return response?.ok ? decode(pathOf(english), await response.arrayBuffer()) : undefined;
 }
 
 /**
@@ -79,13 +130,6 @@ export async function fetchLabFiles() {
   return [names.map(pathOf), texts.map((text) => text ?? "")];
 }
 
-/** Asks the service worker to keep the files of this language too. */
-export async function keepOffline() {
-  if (!IS_TRANSLATED) return;
-  const files = [...LAB_FILES, "scripts.json", "lessons.html", "stages.json"].map(pathOf);
-  (await navigator.serviceWorker.ready).active.postMessage(files);
-}
-
 /**
  * Stores the reader's choice.
  * @param {string} tag
@@ -94,9 +138,6 @@ export function choose(tag) {
   tabLanguage(tag);
   write("language", tag, PREFIX);
 }
-
-/** @type {Record<string, string[]>} */
-const messages = JSON.parse((IS_TRANSLATED && (await fetchText("scripts.json"))) || "{}");
 
 /**
  * @param {string} template
@@ -143,7 +184,8 @@ function place() {
 function followPreference() {
   if (IS_TRANSLATED) tabLanguage(LANGUAGE);
   // Without storage, only the referrer shows that the reader has just switched to English.
-  const hasSwitched = TRANSLATED.some((tag) => document.referrer.includes(`.${tag}.html`));
+  const referrer = document.referrer.replace(/(\.html)?(\?.*)?$/, "");
+  const hasSwitched = TRANSLATED.some((tag) => referrer.endsWith(`.${tag}`));
   const isChosen = IS_TRANSLATED || hasSwitched;
   for (const link of document.querySelectorAll("a[data-language]")) {
     const { language } = link.dataset;
@@ -155,4 +197,9 @@ function followPreference() {
   }
 }
 
+try {
+  if (IS_TRANSLATED) Object.assign(messages, JSON.parse((await fetchText("scripts.json")) || "{}"));
+} catch (error) {
+  reportFile(pathOf("scripts.json"), error.message);
+}
 if (!isLab) followPreference();

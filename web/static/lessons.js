@@ -1,6 +1,6 @@
 // The course page: progress and pictures. Progress comes from the lab's browser storage;
 // without storage, the static HTML is left unchanged. Build: BUILD_OF_THE_SITE.
-import { keepOffline, pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
+import { pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
 import "./search.js?BUILD_OF_THE_SITE";
 import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
 
@@ -157,7 +157,7 @@ if (isBuiltIn) showPictures();
 
 // Caches the site for offline use. Where the browser allows no service worker, see page.js.
 try {
-  navigator.serviceWorker?.register("sw.js").then(keepOffline, () => {});
+  navigator.serviceWorker?.register("sw.js").catch(() => {});
 } catch (error) {
   console.info("Nothing is kept for when there is no network.", error.message);
 }

@@ -1,6 +1,6 @@
 // Starts the wasm module on the main thread. The compiled module is posted to the worker, so that
 // it is downloaded and compiled only once. boot.js reports any failure here.
-import init, { isOfBuild, set_language, start_page } from "./hashslot.js?BUILD_OF_THE_SITE";
+import init, * as lab from "./hashslot.js?BUILD_OF_THE_SITE";
 import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
 import * as language from "./language.js?BUILD_OF_THE_SITE";
 import "./search.js?BUILD_OF_THE_SITE";
@@ -60,12 +60,13 @@ function enterClass(id) {
 // files, `course` and `first` if it has lessons of its own, `class` if it runs one. Empty if the
 // request fails.
 async function fetchWorlds() {
-  if (kept !== undefined) return {};
   try {
+    // Only a published course has a cached copy.
+    if (kept !== undefined) return { ...(await (await caches.match("worlds.json"))?.json()) };
     // A whole class may be loading the page at once, and its links are of no use without this.
     const isForClass = query.has("code") || query.has("teach");
     const signal = isForClass ? null : AbortSignal.timeout(PATIENCE_MS);
-    const answer = await fetch("worlds.json", { signal });
+    const answer = await fetch("worlds.json", { signal, cache: "no-cache" });
     return { ...(await answer.json()) };
   } catch {
     return {};
@@ -86,7 +87,6 @@ async function wantsCoursePage(worlds) {
 
 // The argument of `start_page`. On a first visit, also points the URL at the site's first lesson.
 async function offer(worlds) {
-  if (kept !== undefined) return "kept";
   const { served, written, first, course, class: id } = await worlds;
   if (id) enterClass(id);
   const addresses = course?.map(({ address }) => address).join(" ");
@@ -94,6 +94,7 @@ async function offer(worlds) {
   migrate(({ key, title }) => course?.some((it) => it.key === key || it.title === title) ?? true);
   const namesNoLesson = ["", "#page"].includes(location.hash);
   if (first && namesNoLesson && !lastLesson()) history.replaceState(null, "", `#${first}`);
+  if (kept !== undefined) return "kept";
   return served ? "cluster" : written ? "lesson" : "page";
 }
 
@@ -108,9 +109,11 @@ if (await wantsCoursePage(worlds)) {
   if (language.IS_TRANSLATED) translateFrame();
   else showIntro(offered, lastLesson).catch(() => {});
   await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
-  if (build !== "BUILD_OF_THE_SITE" || !isOfBuild(build)) throw new Error("files of two builds");
-  set_language(LANGUAGE, ...(await translations));
-  start_page(await offered);
+  const isOneBuild = build === "BUILD_OF_THE_SITE" && lab.isOfBuild(build);
+  if (!isOneBuild) throw new Error("files of two builds");
+  lab.set_language(LANGUAGE, ...(await translations));
+  for (const error of lab.po_errors()) language.reportFile(...error);
+  lab.start_page(await offered);
 }
 
 // Registers the service worker for offline use. The app works without it: it is unavailable on
@@ -118,7 +121,7 @@ if (await wantsCoursePage(worlds)) {
 // of no use without its server.
 try {
   if (!(await worlds).class) {
-    navigator.serviceWorker?.register("sw.js").then(language.keepOffline, () => {});
+    navigator.serviceWorker?.register("sw.js").catch(() => {});
   }
 } catch (error) {
   console.info("Nothing is kept for when there is no network.", error.message);

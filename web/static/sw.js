@@ -1,6 +1,6 @@
 // The service worker for offline use. It caches the files of one build, all or none, and no other
-// responses. The HTML page is fetched network-first, so a new version shows at once; the page
-// requests its files by build id, so their cached copies are never stale.
+// responses. Only a URL with a build id or a checksum is served cache-first, because it cannot be
+// stale. All others are network-first, so a new version shows at once.
 const BUILD = "BUILD_OF_THE_SITE";
 // All sites of an origin share their caches, so a name begins with the site's path.
 const SITE = `${new URL(self.registration.scope).pathname} hashslot `;
@@ -17,21 +17,32 @@ const LIST = "lessons.html";
 const FILES = ["./", LIST, ...PARTS.map((part) => `${part}?${BUILD}`)];
 // The pictures of the course page are recorded data, without a build id.
 const PICTURES = "stages.json";
-// A site with its own course lists this among its lessons. From other servers it is never cached.
-const WORLDS = "worlds.json";
 // The URLs of the built-in lessons end with a checksum, so a page of a newer build never gets the
-// cached text of this one.
+// cached text of this one. A teacher's site adds its lessons and `worlds.json`, without checksums.
 const LESSONS = "LESSONS_OF_THE_SITE".split(" ");
-// The files of a translation are cached only for those who read it.
-const TRANSLATED = "LANGUAGES_OF_THE_SITE".split(" ");
-const isTranslated = (name) => !name.includes("/") && TRANSLATED.includes(name.split(".")[1]);
+// Every language is cached, because a reader can switch while offline.
+const LANGUAGES = "LANGUAGES_OF_THE_SITE".split(" ");
+const PO_FILES = ["messages.po", "levels.po", "incidents.po", "lessons.po", "answers.po"];
+const translationsOf = (name) => LANGUAGES.map((tag) => name.replace(".", `.${tag}.`));
+const TRANSLATIONS = [...PO_FILES, "scripts.json", LIST, PICTURES].flatMap(translationsOf);
+const LAB = "index.html";
+const PAGES = [LAB, LIST, ...translationsOf(LIST)];
+const REVALIDATE = { cache: "no-cache" };
 const PATIENCE_MS = 5000;
+// The ids of the pages that came from the cache. Their files do not wait for the server again.
+const offlineClients = new Set();
 let wasStale = false;
 
 async function keep() {
   const cache = await caches.open(NAME);
   const files = [...FILES, `${PICTURES}?${BUILD}`, ...LESSONS];
-  await cache.addAll(files.map((file) => new Request(file, { cache: "no-cache" })));
+  await cache.addAll(files.map((file) => new Request(file, REVALIDATE)));
+  // A site works without a file of a translation.
+  const addIfPresent = async (name) => {
+    const response = await fetch(name, REVALIDATE);
+    if (response.ok) await cache.put(name, response);
+  };
+  await Promise.all(TRANSLATIONS.map(addIfPresent));
   // The server may have changed to another build meanwhile.
   for (const file of FILES) {
     const text = await (await cache.match(file)).text();
@@ -77,8 +88,12 @@ async function install() {
   }
 }
 
+// Links name the lab by its file, of which the HTTP cache may still have an older build.
+const refreshLab = async () => (await fetch(LAB, REVALIDATE)).blob();
+
 addEventListener("install", (event) => {
-  event.waitUntil(install().catch(() => {}));
+  // If the network is lost meanwhile, the installation fails, and the next visit repeats it.
+  event.waitUntil(install().then(refreshLab, refreshLab));
   self.skipWaiting();
 });
 
@@ -98,19 +113,28 @@ addEventListener("activate", (event) => event.waitUntil(takeOver()));
 
 const keptOf = (request) => caches.match(request).catch(() => undefined);
 
-// A translated page posts the names of its files.
-addEventListener("message", (event) => {
-  const add = async (name) => (await keptOf(name)) ?? (await caches.open(NAME)).add(name);
-  event.waitUntil(Promise.allSettled(event.data.filter(isTranslated).map(add)));
-});
-
-// Network first, for a page that is cached as `name`.
-async function openPage(request, name) {
-  const kept = await keptOf(name);
-  if (!kept) return fetch(request);
+// The response, or undefined if the server is unreachable, fails, or does not answer in time.
+async function tryFetch(request) {
   const late = new Promise((found) => setTimeout(found, PATIENCE_MS));
   const fresh = await Promise.race([fetch(request).catch(() => undefined), late]);
-  if (fresh && fresh.status < 500) return fresh;
+  return fresh?.status < 500 ? fresh : undefined;
+}
+
+// Network first and past the HTTP cache, for a file that is cached as `name`.
+async function openFile({ request, clientId }, name) {
+  const revalidated = new Request(request, REVALIDATE);
+  const kept = await keptOf(name);
+  if (!kept) return fetch(revalidated);
+  return offlineClients.has(clientId) ? kept : ((await tryFetch(revalidated)) ?? kept);
+}
+
+// Network first, for a page that is cached as `name`.
+async function openPage({ request, resultingClientId }, name) {
+  const kept = await keptOf(name);
+  if (!kept) return fetch(request);
+  const fresh = await tryFetch(request);
+  if (fresh) return fresh;
+  if (resultingClientId) offlineClients.add(resultingClientId);
   // Mark the page as served from the cache.
   const text = (await kept.text()).replace("<html", "<html data-kept");
   return new Response(text, { headers: { "Content-Type": "text/html; charset=utf-8" } });
@@ -122,14 +146,14 @@ addEventListener("fetch", (event) => {
   const path = href.slice(self.registration.scope.length);
   const name = path.replace(/[?#].*/, "");
   if (request.method !== "GET" || !href.startsWith(self.registration.scope)) return;
-  if (request.mode === "navigate" && (name === "" || name === "index.html")) {
-    event.respondWith(openPage(request, "./"));
-  } else if (request.mode === "navigate" && (name === LIST || isTranslated(name))) {
-    event.respondWith(openPage(request, name));
+  if (request.mode === "navigate") {
+    // Some hosts redirect `x.html` to `x`.
+    const page = [name || LAB, `${name}.html`].find((file) => PAGES.includes(file));
+    if (page) event.respondWith(openPage(event, page === LAB ? "./" : page));
   } else if ((PARTS.includes(name) || name === PICTURES) && search) {
     event.respondWith(keptOf(request).then((kept) => kept ?? fetch(request)));
-  } else if ((name === WORLDS && LESSONS.includes(name)) || isTranslated(name)) {
-    event.respondWith(fetch(request).catch(async () => (await keptOf(name)) ?? Response.error()));
+  } else if (LESSONS.includes(name) || TRANSLATIONS.includes(name)) {
+    event.respondWith(openFile(event, name));
   } else if (LESSONS.includes(path)) {
     event.respondWith(keptOf(path).then((kept) => kept ?? fetch(request)));
   }

@@ -12,6 +12,7 @@ use hashslot_tests::seeds;
 use serde_json::{Value, json};
 
 use super::class::join;
+use super::course::HAS_WORKER;
 use super::levels::{Player, WAYS};
 
 const CHINESE: &str = "zh-CN";
@@ -124,9 +125,7 @@ async fn an_edited_po_file_shows_without_a_build_and_a_stale_paragraph_is_marked
     let url = format!("{}#lesson=one-server-is-too-small", server.url);
     let page = browser.open_in(CHINESE, &url, Screen::DESKTOP).await;
     wait_for_language(&page, "main.level", true).await;
-    let kept = "return caches.match('answers.zh-Hans.po').then((last) =>
-        last && caches.match('messages.zh-Hans.po')).then(Boolean);";
-    page.wait_for_value(kept).await;
+    page.wait_for_value(HAS_WORKER).await;
     server.stop();
     page.reload().await;
     wait_for_language(&page, ".notice", true).await;
@@ -145,6 +144,40 @@ async fn an_edited_po_file_shows_without_a_build_and_a_stale_paragraph_is_marked
     server.serve(&Build::of_site().with(file, edited.as_bytes()));
     page.reload().await;
     page.wait_for_text("main h2", "改过的标题").await;
+}
+
+#[tokio::test]
+async fn each_broken_file_is_shown_with_its_line_and_the_others_are_used() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let build = Build::of_site()
+        .with("levels.zh-Hans.po", "# A note\n\nmsgid \"Hint\"\nmsgstr \"提示”\n".as_bytes())
+        .with("answers.zh-Hans.po", b"msgid \"Hint\"\nmsgstr \"\xcc\xe1\xca\xbe\"\n")
+        .with("scripts.zh-Hans.json", b"{");
+    let server = BuildServer::start(&build);
+    let url = format!("{}#lesson=one-server-is-too-small", server.url);
+    let page = browser.open_in(CHINESE, &url, Screen::DESKTOP).await;
+    wait_for_language(&page, "main.level", true).await;
+    for (file, error) in
+        [("scripts", "JSON"), ("answers", "line 2: wrong encoding"), ("levels", "line 4: a quote")]
+    {
+        page.wait_for_text("#file-errors > :first-child", &format!("{file}.zh-Hans")).await;
+        page.wait_for_text("#file-errors > :first-child", error).await;
+        page.click("#file-errors .close").await;
+    }
+}
+
+#[tokio::test]
+async fn the_fallback_that_a_browser_adds_to_a_language_selects_no_other_script() {
+    let server = FileServer::start().await;
+    for (tags, language) in
+        [("zh-TW", "en"), ("zh-TW,zh", "en"), ("zh-HK,zh,zh-CN", "zh-Hans"), ("de,zh", "zh-Hans")]
+    {
+        let Some(browser) = Browser::pooled().await else { return };
+        let page = browser.open_in(tags, &server.lesson("hash-slots"), Screen::DESKTOP).await;
+        page.find("html[data-storage]").await;
+        let shown = page.evaluate("return document.documentElement.lang;").await;
+        assert_eq!(shown, language, "{tags}");
+    }
 }
 
 #[tokio::test]

@@ -2,7 +2,6 @@
 //! with a notice.
 
 use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme};
-use hashslot_translation::Language;
 use serde_json::json;
 
 /// The first released service worker, with a short file list. Browsers may still have it installed.
@@ -17,15 +16,14 @@ const CACHED_PATHS: &str = "return caches.keys()
 /// Site files that are not cached, such as the service worker itself and the list of other labs.
 const NOT_CACHED: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
 /// The files that only the static pages and the search load. Those need the network.
-const FOR_STATIC_PAGES: [&str; 4] =
-    ["read.css", "read.js", "search_engine.js", "search_engine_bg.wasm"];
+const FOR_STATIC_PAGES: [&str; 5] =
+    ["glossary.zh-Hans.po", "read.css", "read.js", "search_engine.js", "search_engine_bg.wasm"];
 
 /// The sorted paths under which a build's files are cached, including the lesson texts.
 fn cached_paths(build: &Build) -> Vec<String> {
     let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
     let is_cached = |name: &&str| !NOT_CACHED.contains(name) && !FOR_STATIC_PAGES.contains(name);
-    let is_english = |name: &&str| Language::of_path(name) == Language::ENGLISH;
-    let mut kept = Vec::from_iter(build.names().filter(is_cached).filter(is_english).map(address));
+    let mut kept = Vec::from_iter(build.names().filter(is_cached).map(address));
     kept.sort();
     kept
 }

@@ -11,7 +11,7 @@ use std::thread::JoinHandle;
 
 use axum::Router;
 use axum::http::{StatusCode, Uri, header};
-use axum::response::IntoResponse;
+use axum::response::{IntoResponse, Redirect, Response};
 use tokio::sync::oneshot;
 
 use super::site;
@@ -89,16 +89,54 @@ fn content_type(name: &str) -> &'static str {
     }
 }
 
+/// The behaviour of a static host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Host {
+    /// Browsers revalidate every file.
+    Plain,
+    /// Browsers may reuse every file for an hour.
+    Caching,
+    /// Redirects `x.html` to `x`.
+    CleanUrls,
+}
+
+impl Host {
+    fn respond(self, files: &BTreeMap<String, Vec<u8>>, path: &str) -> Response {
+        let mut name = if path == "/" { "index.html" } else { path.trim_start_matches('/') };
+        let page = format!("{name}.html");
+        if self == Host::CleanUrls {
+            if let Some(clean) = path.strip_suffix(".html") {
+                return Redirect::permanent(clean).into_response();
+            }
+            if files.contains_key(&page) {
+                name = &page;
+            }
+        }
+        let caching = if self == Host::Caching { "max-age=3600" } else { "no-cache" };
+        let head = [(header::CONTENT_TYPE, content_type(name)), (header::CACHE_CONTROL, caching)];
+        match files.get(name) {
+            Some(bytes) => (head, bytes.clone()).into_response(),
+            None => StatusCode::NOT_FOUND.into_response(),
+        }
+    }
+}
+
 /// An HTTP server for a `Build`, on a fixed port.
 pub struct BuildServer {
     pub url: String,
+    host: Host,
     port: u16,
     running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
 }
 
 impl BuildServer {
     pub fn start(build: &Build) -> BuildServer {
-        let mut server = BuildServer { url: String::new(), port: ports::take(1), running: None };
+        BuildServer::start_as(Host::Plain, build)
+    }
+
+    pub fn start_as(host: Host, build: &Build) -> BuildServer {
+        let mut server =
+            BuildServer { url: String::new(), host, port: ports::take(1), running: None };
         server.serve(build);
         server.url = format!("http://127.0.0.1:{}/", server.port);
         server
@@ -108,22 +146,9 @@ impl BuildServer {
     pub fn serve(&mut self, build: &Build) {
         self.stop();
         let listener = self.listen();
-        let files = Arc::new(build.files.clone());
-        let routes = Router::new().fallback(move |uri: Uri| {
-            let files = files.clone();
-            async move {
-                let name = Some(uri.path().trim_start_matches('/')).filter(|name| !name.is_empty());
-                let name = name.unwrap_or("index.html");
-                let head = [
-                    (header::CONTENT_TYPE, content_type(name)),
-                    (header::CACHE_CONTROL, "no-cache"),
-                ];
-                match files.get(name) {
-                    Some(bytes) => (head, bytes.clone()).into_response(),
-                    None => StatusCode::NOT_FOUND.into_response(),
-                }
-            }
-        });
+        let (host, files) = (self.host, Arc::new(build.files.clone()));
+        let respond = move |uri: Uri| std::future::ready(host.respond(&files, uri.path()));
+        let routes = Router::new().fallback(respond);
         let (stop, stopped) = oneshot::channel();
         // A dedicated runtime closes all connections when it ends, as a process would.
         let thread = std::thread::spawn(move || {

@@ -49,8 +49,8 @@ mod wait;
 
 use std::path::PathBuf;
 
-pub(crate) use crate::binary::root;
-pub use builds::{Build, BuildServer};
+pub(crate) use crate::root;
+pub use builds::{Build, BuildServer, Host};
 pub use chromium::{Browser, HOST, Storage};
 pub use firefox::Firefox;
 pub use input::{InputDevice, Point};

@@ -1,0 +1,84 @@
+//! A published site on a static host: updates, offline use in each language, and clean URLs.
+
+use std::fs;
+
+use hashslot_tests::browser::{Browser, Build, BuildServer, Host, Page, Screen, Storage};
+use serde_json::json;
+
+use super::course::{course, lesson};
+use super::platform::package;
+
+/// Waits until the service worker of `build` is active, and has the only cache.
+async fn wait_until_cached(page: &Page, build: &str) {
+    let script = format!(
+        "return caches.keys().then(async (names) => {{
+            const {{ installing, waiting, active }} = await navigator.serviceWorker.ready;
+            return names.join() === '/ hashslot {build}' && !installing && !waiting
+                && active.state === 'activated';
+        }});"
+    );
+    page.wait_for_value(&script).await;
+}
+
+#[tokio::test]
+async fn an_updated_site_opens_offline_in_each_language_with_or_without_html_in_its_urls() {
+    let (old, new) = (Build::of_site(), Build::of_site().renamed('b'));
+    for host in [Host::Plain, Host::CleanUrls] {
+        let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else { return };
+        let mut server = BuildServer::start_as(host, &old);
+        let page = browser.open_in("zh-CN", &server.url, Screen::DESKTOP).await;
+        page.find("html[lang=zh-Hans] #start").await;
+        wait_until_cached(&page, old.name()).await;
+        server.serve(&new);
+        page.reload().await;
+        wait_until_cached(&page, new.name()).await;
+
+        server.stop();
+        let cached = format!("html[data-kept][data-build={}]", new.name());
+        page.reload().await;
+        page.find(&format!("{cached}[lang=zh-Hans] .course-live svg")).await;
+        page.click("#start").await;
+        page.wait_for_text("main h2", "一台服务器不够用了").await;
+        page.goto(&server.url).await;
+        page.find(".course-live svg").await;
+        page.click("a[data-language=en]").await;
+        page.find(&format!("{cached}[lang=en] .course-live svg")).await;
+    }
+}
+
+#[tokio::test]
+async fn english_can_be_chosen_without_storage_on_a_host_with_clean_urls() {
+    let Some(browser) = Browser::start_with(Storage::Blocked).await else { return };
+    let server = BuildServer::start_as(Host::CleanUrls, &Build::of_site());
+    let page = browser.open_in("zh-CN", &server.url, Screen::DESKTOP).await;
+    page.click("a[data-language=en]").await;
+    page.find("html[lang=en] .course-live svg").await;
+}
+
+#[tokio::test]
+async fn a_lesson_comes_from_a_cache_only_while_the_server_is_down() {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else { return };
+    let folder = course("a caching host");
+    let old = package(&folder);
+    let mut server = BuildServer::start_as(Host::Caching, &old);
+    let page = browser.open_in("en", &server.url, Screen::DESKTOP).await;
+    page.find("#start").await;
+    let build = page.evaluate("return document.documentElement.dataset.build;").await;
+    wait_until_cached(&page, build.as_str().unwrap()).await;
+
+    // The old service worker is still in control, as it is during the first load after an update.
+    fs::write(folder.join("01-begin.md"), lesson("Corrected", "", "New text.")).unwrap();
+    server.serve(&package(&folder).with("sw.js", old.file("sw.js")));
+    page.goto(&format!("{}#file=01-begin", server.url)).await;
+    page.wait_for_text("main", "New text.").await;
+    let title = "return fetch('worlds.json').then((answer) => answer.json())
+        .then(({ course }) => course[0].title);";
+    assert_eq!(page.evaluate(title).await, json!("Corrected"));
+
+    server.stop();
+    page.evaluate("location.hash = '#file=02-the_20end';").await;
+    page.wait_for_text("#primary", "SET b 2").await;
+    // The query misses the HTTP cache.
+    page.goto(&format!("{}?offline#lesson=the-end", server.url)).await;
+    page.wait_for_text("html[data-kept] #primary", "SET b 2").await;
+}
