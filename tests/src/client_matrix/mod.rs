@@ -14,7 +14,7 @@ use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use crate::binary::{binary, root};
+use crate::{binary, root};
 pub use client::write_with_redis_rs;
 use client::{Client, WriteOutcome};
 use scenario::{Cluster, SCENARIOS};
