@@ -176,6 +176,16 @@ fn a_reworded_explanation_is_a_note_unless_the_test_is_strict() {
 }
 
 #[test]
+fn a_lesson_may_expect_only_the_totals_of_writes() {
+    for (lost, code) in [(0, 0), (1, 1)] {
+        let steps = "$ kill 7000\n7000> SET b 1\nCould not connect <any>\n$ writes";
+        let body = format!("```lab\n{steps}\n0 writes acknowledged, {lost} lost\n```\n");
+        assert_eq!(hashslot(&["test"], &body).0, code);
+        assert_eq!(hashslot(&["test", "--strict"], &body).0, 1);
+    }
+}
+
+#[test]
 fn a_step_that_fails_is_named_as_the_cause() {
     let rendered = diagnostics(
         "```goal\nMove it.\ntools: CLUSTER REPLICATE\nlimit: 1\nwhen: 7004 is replica of 7002\n\

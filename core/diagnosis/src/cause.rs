@@ -4,8 +4,11 @@
 //! from the last event. So a later, unrelated fault is never blamed. The searches here serve
 //! several problems, and return trace positions.
 
-use hashslot_node::Fact;
+use hashslot_node::{Fact, Service};
+use hashslot_sim::EventKind;
+use hashslot_sim::step::{AddressStep, DomainAction, Party, Port, Step};
 use hashslot_view as view;
+use hashslot_view::lookback::is_cut_between;
 
 use crate::evidence::past::Past;
 use crate::evidence::world::{Absence, Cluster, Member};
@@ -116,4 +119,40 @@ pub fn of_broken_stream(
     }
     let back = past.at(replica);
     past.with_root(back.interruption_of_stream().max(back.overflow_at(master.actor)))
+}
+
+/// The trace positions of the faults that keep the data of `from` from `to` at the end of `past`.
+/// Reads only the trace, so it also explains an earlier instant. `from` is `None` for a simulated
+/// client, whose path has no faults.
+pub fn of_no_delivery(from: Option<Party>, to: Member, past: &Past) -> Vec<usize> {
+    let back = past.at(to);
+    let life =
+        back.last(|event| event.id.owner == to.actor && matches!(event.kind, EventKind::Life(_)));
+    let stop = back.stop_of(to.actor).filter(|&stop| Some(stop) == life);
+    let closed = back.closing_of(to.actor, Service::Client).filter(|&closed| {
+        let is_opening = |step: &Step| {
+            matches!(step, Step::Address(AddressStep::Open { node, only })
+                if *node == to.port && *only != Some(Service::Bus))
+        };
+        back.last_step(is_opening) < Some(closed)
+    });
+    let path = from.and_then(|from| path_fault(from, to.port, past));
+    [stop, closed, path].into_iter().flat_map(|fault| past.with_root(fault)).collect()
+}
+
+/// The trace position of the last step that cut or slowed a path, unless the path was healed since.
+fn path_fault(one: Party, other: Port, past: &Past) -> Option<usize> {
+    let joins = |ends: [Party; 2]| ends.contains(&one) && ends.contains(&other.into());
+    let fault = past.step(|step| match *step {
+        Step::Cut { from, to, .. } | Step::Slow { from, to, .. } => joins([from, to]),
+        _ => one.node().is_some_and(|one| is_cut_between(step, one, other)),
+    });
+    let healed = past.step(|step| match step {
+        Step::Heal(ends) => ends.is_none_or(|(from, to)| joins([from, to])),
+        Step::Machine(step) => {
+            one.node().is_some_and(|one| step.separates(DomainAction::Restore, one, other))
+        }
+        _ => false,
+    });
+    fault.first().copied().filter(|_| fault > healed)
 }

@@ -12,7 +12,8 @@ use crate::evidence::world::{Absence, Cluster, Member};
 use crate::evidence::{Context, Observation};
 use crate::problem::{
     Detector, FAULTS, INCIDENTS, MasterLost, RISKS, SLOT_OUTAGES, absent, estranged,
-    handshake_failed, master_lost, monitored_master_down, refusal, slots_unassigned,
+    handshake_failed, master_lost, monitored_master_down, refusal, rival_masters, slot_open,
+    slots_unassigned,
 };
 use crate::{Problem, Severity, Wording};
 
@@ -47,6 +48,9 @@ pub fn fault(cluster: &Cluster, asked: Member, past: &Past) -> Option<Detected> 
         let outage =
             |other| Search::SlotOutage.run(&Observation::new(cluster, other), Severity::Outage);
         return cluster.running().find_map(outage).or_else(|| ABSENT.run(&seen, Severity::Outage));
+    }
+    if let Some(problem) = rival_masters::in_trace(Context { cluster, subject: asked, past }) {
+        return Some(Detected { problem, ..one(rival_masters::in_world, Severity::Outage)? });
     }
     let handshake = |severity| {
         let problem = handshake_failed::in_trace(Context { cluster, subject: asked, past })?;
@@ -96,6 +100,12 @@ pub fn incident(cluster: &Cluster, asked: Member, past: &Past) -> Option<(Proble
     let subject = monitored.and_then(|id| cluster.current(id)).unwrap_or(asked);
     let context = Context { cluster, subject, past };
     INCIDENTS.iter().find_map(|(detector, severity)| Some((detector(context)?, *severity)))
+}
+
+/// Finds an open slot at the master of the replica `asked`.
+pub fn move_at_master(cluster: &Cluster, asked: Member) -> Option<Detected> {
+    let search = Search::One(Detector::World(slot_open::at_master));
+    search.run(&Observation::new(cluster, asked), Severity::Warning)
 }
 
 /// Finds a weakness of the topology that `asked` sees.

@@ -11,7 +11,6 @@ use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::obstacle::Explained;
 use crate::planner::{Remedy, search};
-use crate::problem::writes_lost;
 use crate::trial::{self, Budget, Forecast, Later};
 use crate::{Advice, Cause, Obstacle, Problem, Severity};
 
@@ -64,25 +63,13 @@ pub(crate) fn find(cluster: &Cluster, asked: Member, past: &Past) -> Option<Find
     };
     detect::fault(cluster, asked, past)
         .map(present)
+        .or_else(|| detect::move_at_master(cluster, asked).map(present))
         .or_else(incident)
         .or_else(|| detect::risk(cluster, asked).map(present))
 }
 
-/// Explains the writes that the workload has lost, if they matter more than `found`: it is less
-/// severe, and no later step has caused it.
-pub(crate) fn lost_writes(context: Context, found: Option<&Finding>) -> Option<Finding> {
-    let lost = writes_lost::in_trace(context)?;
-    let is_later = |cause: &Cause| matches!(*cause, Cause::Step(at) if at > lost.position);
-    let is_minor = |found: &Finding| {
-        matches!(found.severity, Severity::Warning | Severity::Risk)
-            && !found.causes.iter().any(is_later)
-    };
-    let comes_first = found.is_none_or(is_minor);
-    comes_first
-        .then(|| explain_incident(lost.into(), Severity::Loss, context.cluster, context.past))
-}
-
-fn explain_incident(
+/// Finds the causes and the advice of a problem that needs no forecast.
+pub(crate) fn explain_incident(
     problem: Problem,
     severity: Severity,
     cluster: &Cluster,

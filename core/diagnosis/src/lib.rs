@@ -12,6 +12,7 @@
 //! | [`evidence`] | the input of detectors: a simulated world, its trace, and tables of nodes |
 //! | [`problem`] | one module for each problem: its detector, message, causes and repair |
 //! | `detect` | the choice of the problem that Why reports at a node |
+//! | `answer` | what clients lost or were refused, joined with that problem |
 //! | [`finding`] | a problem of a world, explained: [`Cause`], [`Obstacle`], [`Advice`], remedies |
 //! | [`paste`] | the problems of a real cluster, explained from its tables alone |
 //! | [`action`], [`planner`] | what an operator can do, and the plans made of it |
@@ -25,6 +26,7 @@
 
 pub mod action;
 mod advice;
+mod answer;
 mod cause;
 pub mod compat;
 mod detect;

@@ -1,10 +1,15 @@
 //! The choice between the wording for simulated and for real clusters, and shared phrases.
 
+use std::collections::BTreeSet;
+
 use hashslot_base::SlotSet;
-use hashslot_message::{Arg, Message, Sentence, ToArg, plural, sentence};
+use hashslot_message::{Arg, Message, Sentence, ToArg, message, plural, sentence};
+use hashslot_sim::requests::{ClientId, ClientRecord, Identity, KeyName, Loss, LossKind};
 use hashslot_sim::step::Port;
+use hashslot_view::{Actor, Names};
 
 use crate::evidence::Absence;
+use crate::evidence::past::Past;
 use crate::status;
 
 /// The kind of evidence behind a finding, which limits what the finding's sentence may claim.
@@ -39,5 +44,56 @@ pub fn process_state(node: Port, absence: Absence) -> Sentence {
         Absence::Paused => sentence!("status-paused", "{node} is paused.", node),
         Absence::Blocked => status::blocked(node),
         Absence::NewId | Absence::Unreachable => unreachable!("these are no states of a process"),
+    }
+}
+
+/// Names clients of the record of requests, each once. All prompts count as one client.
+pub(crate) fn clients(ids: impl IntoIterator<Item = ClientId>, past: &Past) -> Message {
+    let record = past.session.world().requests();
+    let name = |id| client(record.client(id), past.names);
+    let names = Vec::from_iter(ids.into_iter().map(name).collect::<BTreeSet<Message>>());
+    match &names[..] {
+        [only] => only.clone(),
+        [first, second] => message!("{first} and {second}", first, second),
+        _ => plural!(names.len(), "{count} client", "{count} clients"),
+    }
+}
+
+fn client(client: &ClientRecord, names: &Names) -> Message {
+    let named = |name: Arg| message!("the client {name}", name);
+    match &client.identity {
+        Identity::Workload(_) => message!("the workload"),
+        Identity::Simulated(actor, _) => match names.typed(*actor) {
+            Actor::Prompt(_) => message!("your client"),
+            other => named(other.to_arg()),
+        },
+        Identity::Named(name) | Identity::Library(name) => named(Arg::verbatim(name)),
+        Identity::Connection(conn) => {
+            message!("the client on connection {number}", number = conn.0)
+        }
+        Identity::Others => message!("other clients"),
+    }
+}
+
+/// Formats a command of the record of requests: `INCR counter`.
+pub fn command(name: &str, key: Option<KeyName>) -> String {
+    let name = name.to_ascii_uppercase();
+    key.map_or_else(|| name.clone(), |key| format!("{name} {key}"))
+}
+
+/// States how the writes of `loss` left the surviving history.
+pub fn loss_reason(loss: &Loss) -> Message {
+    let node = loss.node;
+    let peer = loss.survivor.map_or_else(|| message!("another node").to_arg(), |at| at.to_arg());
+    match loss.how {
+        LossKind::Promotion => message!("This data never reached {peer}, which took over.", peer),
+        LossKind::OutdatedMaster => message!("At that time, {peer} had already taken over.", peer),
+        LossKind::Restart => {
+            message!("{node} restarted without this data.", node = loss.survivor.unwrap_or(node))
+        }
+        LossKind::Demotion => {
+            message!("{node} became a replica of {peer}, which lacks this data.", node, peer)
+        }
+        LossKind::SlotTaken => message!("The slot went to {peer} without this data.", peer),
     }
 }

@@ -2,6 +2,7 @@
 //! `$ nodes.conf`, `$ facts`, `$ log`, `$ survival`.
 
 use hashslot_base::SimDuration;
+use hashslot_diagnosis::report::write_lines;
 use hashslot_diagnosis::survival::survival;
 use hashslot_diagnosis::{diagnose, timed};
 use hashslot_node::Opinion;
@@ -29,7 +30,7 @@ pub(crate) fn try_inspect(session: &Session, ask: &Query) -> Lines {
                 .map_or_else(|why| vec![why.english()], |found| found.lines()))
         }
         Query::Beliefs(node) => Ok(beliefs(session, *node)),
-        Query::Writes => Ok(writes(session)),
+        Query::Writes => Ok(write_lines(session.world())),
         Query::Invariants => Ok(invariants(session)),
         Query::Digest => Ok(vec![format!("{:016x}", session.world().digest())]),
         Query::NodesConf(node) => nodes_conf(session, *node),
@@ -99,16 +100,6 @@ fn belief_line(row: &view::Beliefs) -> String {
         })
         .collect();
     format!("{} thinks: {}", row.by, thoughts.join("; "))
-}
-
-fn writes(session: &Session) -> Vec<String> {
-    let Some((_, workload)) = session.world().workload() else {
-        return vec!["there is no workload: start one with $ workload 50/s".to_owned()];
-    };
-    let acknowledged = workload.ledger().count();
-    let lost = session.world().hazards().lost().count();
-    let noun = if acknowledged == 1 { "write" } else { "writes" };
-    vec![format!("{acknowledged} {noun} acknowledged, {lost} lost")]
 }
 
 fn invariants(session: &Session) -> Vec<String> {

@@ -7,6 +7,7 @@
 
 mod actor;
 mod beliefs;
+pub mod clients;
 mod compat;
 mod description;
 mod events;
@@ -15,7 +16,6 @@ mod facts;
 mod flights;
 mod hashing;
 pub mod help;
-mod lineage;
 mod list;
 mod log;
 pub mod lookback;
@@ -36,10 +36,11 @@ mod writes;
 
 pub use actor::Actor;
 pub use beliefs::{BeliefOf, Beliefs, beliefs};
+pub use compat::{flights, redirects};
 pub use description::{EventCategory, EventDescription, describe_event};
 pub use events::{named, packet_label, sentence_of, shortened};
-pub use explain::{Because, full_chain, why, why_belief, why_node};
-pub use flights::{Flight, Traffic, flights};
+pub use explain::{Because, error_cause, full_chain, why, why_belief, why_node};
+pub use flights::{Flight, Traffic, flights_of};
 pub use hashing::{Hashing, POLYNOMIAL, hashing, shifts};
 pub use list::{EventKinds, EventList, event_list, event_list_in};
 pub use log::{log_lines_of, log_of};
@@ -48,7 +49,7 @@ pub use own_writes::{OwnWrite, WriteStatus, own_writes};
 pub use ports::{is_stranger, ports, strangers};
 pub use preview::{KeyInfo, ValueSummary, preview};
 pub use reason::Reason;
-pub use redirects::{Redirected, redirects};
+pub use redirects::{Redirected, redirects_of};
 pub use rules::{RULES, rule_of};
 pub use slot_map::{SlotMap, owner_in, slot_map};
 pub use stage::{

@@ -56,6 +56,9 @@ const ONLY_IN_PASTES: [&str; 16] = [
 /// The actions of survival and of the editor, whose plans are shown as steps.
 const ONLY_AS_STEPS: [&str; 2] = ["action-failover", "action-replicate"];
 
+/// The sentences that need a real client. The library tests of `client_diagnosis` cover them.
+const ONLY_FOR_REAL_CLIENTS: [&str; 2] = ["problem-client-mistake", "problem-replies-lost"];
+
 /// The sentences of a run.
 pub struct Usage {
     keys: BTreeSet<String>,
@@ -95,8 +98,11 @@ pub fn assert_all_used(in_scripts: &[&Usage]) {
     let unscanned: Vec<&String> = used.difference(&in_source).collect();
     // The tests of diagnoses and goals cover these sentences, which have no fields.
     let elsewhere = ["advice-goal", "outlook-unknown", "remedy-untried"];
-    let is_exempt =
-        |key: &str| [&elsewhere[..], &ONLY_IN_PASTES, &ONLY_AS_STEPS].concat().contains(&key);
+    let is_exempt = |key: &str| {
+        [&elsewhere[..], &ONLY_IN_PASTES, &ONLY_AS_STEPS, &ONLY_FOR_REAL_CLIENTS]
+            .concat()
+            .contains(&key)
+    };
     let unused: Vec<&String> = in_source.difference(&used).filter(|key| !is_exempt(key)).collect();
     assert!(
         unused.is_empty() && unscanned.is_empty(),
@@ -180,7 +186,11 @@ fn sentences_of_survival(found: Survival) -> Vec<Sentence> {
 
 fn sentences_of_diagnosis(diagnosis: &Diagnosis) -> Vec<Sentence> {
     let mut all = vec![diagnosis.status.clone(), diagnosis.verdict()];
-    if let Some(finding) = &diagnosis.finding {
+    all.extend(diagnosis.impact.iter().cloned());
+    for finding in
+        diagnosis.finding.iter().chain(&diagnosis.other_finding).chain(&diagnosis.client_findings)
+    {
+        all.push(finding.problem.clone());
         all.extend(finding.outlook.sentence().into_iter().chain(finding.advice.clone()));
         all.extend(finding.earlier_obstacles.iter().map(|obstacle| obstacle.reason.clone()));
         if let Outlook::Persists(Some(obstacle)) = &finding.outlook {

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used)]
 
 mod addresses;
+mod client_diagnosis;
 mod diagnosis;
 mod docs;
 mod exploration;

@@ -15,11 +15,23 @@ use super::world::Member;
 pub struct Past<'a> {
     pub session: &'a Session,
     pub names: &'a Names,
+    /// The trace position before which searches begin.
+    end: usize,
 }
 
 impl<'a> Past<'a> {
     pub fn new(session: &'a Session, names: &'a Names) -> Past<'a> {
-        Past { session, names }
+        Past { session, names, end: session.position() }
+    }
+
+    /// The part of this history before `time`.
+    pub fn before(&self, time: Time) -> Past<'a> {
+        Past { end: self.trace().at(time).min(self.end), ..*self }
+    }
+
+    /// The part of this history up to and including `time`.
+    pub fn until(&self, time: Time) -> Past<'a> {
+        self.before(time + SimDuration::from_micros(1))
     }
 
     pub fn trace(&self) -> &'a Trace {
@@ -32,12 +44,7 @@ impl<'a> Past<'a> {
     }
 
     fn of_actor(&self, owner: ActorId) -> Lookback<'a> {
-        Lookback {
-            trace: self.trace(),
-            names: self.names,
-            position: self.session.position(),
-            owner,
-        }
+        Lookback { trace: self.trace(), names: self.names, position: self.end, owner }
     }
 
     /// The whole causal chain of the event at `position`, effect first.

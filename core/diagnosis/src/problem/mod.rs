@@ -3,13 +3,16 @@
 //! A new problem needs such a module, a line in `problems!`, and a row in one of the lists of
 //! detectors. If its detector reads a [`NodeTable`], both Why and the doctor report it. The few
 //! detectors whose place depends on the asked node, such as `refusal`, are called in `detect`.
+//! Those that read the record of requests are called in `answer`.
 
 pub(crate) mod absent;
 mod alone;
 mod blocked_into_failover;
+pub(crate) mod client_mistake;
 mod clusters_merged;
 mod emptied_by_master;
 pub(crate) mod estranged;
+pub(crate) mod failover_undone;
 pub(crate) mod handshake_failed;
 mod handshake_stuck;
 mod loopback_listed;
@@ -26,10 +29,13 @@ mod replaced_during_work;
 mod replica_dropped;
 mod replica_misannounced;
 mod replication_down;
+pub(crate) mod replies_lost;
+pub(crate) mod requests_failed;
+pub(crate) mod rival_masters;
 mod rules;
 mod separate_clusters;
 mod shared_host;
-mod slot_open;
+pub(crate) mod slot_open;
 mod slots_disowned;
 pub(crate) mod slots_unassigned;
 mod started_empty;
@@ -92,9 +98,11 @@ problems! {
     absent::Absent,
     alone::Alone,
     blocked_into_failover::BlockedIntoFailover,
+    client_mistake::ClientMistake,
     clusters_merged::ClustersMerged,
     emptied_by_master::EmptiedByMaster,
     estranged::Estranged,
+    failover_undone::FailoverUndone,
     handshake_failed::HandshakeFailed,
     handshake_stuck::HandshakeStuck,
     loopback_listed::LoopbackListed,
@@ -111,6 +119,9 @@ problems! {
     replica_dropped::ReplicaDropped,
     replica_misannounced::ReplicaMisannounced,
     replication_down::ReplicationDown,
+    replies_lost::RepliesLost,
+    requests_failed::RequestsFailed,
+    rival_masters::RivalMasters,
     separate_clusters::SeparateClusters,
     shared_host::ShardOnOneHost,
     shared_host::MajorityOnOneHost,
@@ -180,6 +191,7 @@ type IncidentDetector = fn(Context) -> Option<Problem>;
 /// is no current fault, until the node's next restart or role change.
 pub(crate) const INCIDENTS: &[(IncidentDetector, Severity)] = &[
     (clusters_merged::in_trace, Loss),
+    (failover_undone::in_trace, Loss),
     (blocked_into_failover::in_trace, Loss),
     (emptied_by_master::in_trace, Loss),
     (started_empty::in_trace, Loss),

@@ -7,7 +7,7 @@ use hashslot_sim::step::Port;
 
 use super::{Class, Problem, Rank, Rules, Topic};
 use crate::evidence::world::{Cluster, Member};
-use crate::evidence::{Context, NodeTable, OpenMark, Roster};
+use crate::evidence::{Context, NodeTable, Observation, OpenMark, Roster};
 use crate::obstacle::Explained;
 use crate::paste::Assessment;
 use crate::planner::migration;
@@ -25,17 +25,33 @@ pub struct SlotOpen {
     is_importing: bool,
     /// All migrating and importing slots, which are reported as this one problem.
     slots: SlotSet,
+    /// The asked replica of the source, if it does not know of the migration.
+    unaware_replica: Option<Port>,
 }
 
 /// Finds one problem for all open slots.
 pub fn in_table(table: &NodeTable) -> Vec<Problem> {
-    let problem = |&OpenMark { node, slot, peer, is_importing }| {
-        SlotOpen { node, slot, peer, is_importing, slots: table.open_slots() }.into()
-    };
-    Vec::from_iter(table.marks.first().map(problem))
+    Vec::from_iter(SlotOpen::of(table).map(Problem::from))
+}
+
+/// Finds the open slots of the observer's master. MIGRATE reaches a replica as DEL, so a replica
+/// without the mark answers nil instead of ASK (`cluster.c: migrateCommand, getNodeByQuery`).
+pub fn at_master(seen: &Observation) -> Option<Problem> {
+    let replica = seen.observer;
+    let master = seen.cluster.current(replica.node().master()?)?;
+    let open = SlotOpen::of(&NodeTable::of_member(seen.cluster, master))?;
+    let has_mark = replica.node().open_slots().any(|(slot, _)| slot == open.slot);
+    let unaware_replica = (!open.is_importing && !has_mark).then_some(replica.port);
+    Some(SlotOpen { unaware_replica, ..open }.into())
 }
 
 impl SlotOpen {
+    fn of(table: &NodeTable) -> Option<SlotOpen> {
+        let &OpenMark { node, slot, peer, is_importing } = table.marks.first()?;
+        let slots = table.open_slots();
+        Some(SlotOpen { node, slot, peer, is_importing, slots, unaware_replica: None })
+    }
+
     /// The source and the target, if both are known.
     fn ends(&self) -> Option<(Port, Port)> {
         self.peer.map(|peer| if self.is_importing { (peer, self.node) } else { (self.node, peer) })
@@ -49,6 +65,17 @@ impl Rules for SlotOpen {
 
     fn sentence(&self, _: Wording) -> Sentence {
         let (node, slot) = (self.node, self.slot);
+        if let Some((replica, (source, target))) = self.unaware_replica.zip(self.ends()) {
+            return sentence!(
+                "problem-slot-open-replica",
+                "Slot {slot} is moving from {source} to {target}, and {replica} does not know it. \
+                 For a key that has moved, {replica} answers nil instead of ASK.",
+                slot,
+                source,
+                target,
+                replica
+            );
+        }
         match self.ends() {
             Some((source, target)) => sentence!(
                 "problem-slot-open",

@@ -1,39 +1,102 @@
-//! An incident: writes that a master had confirmed to the workload are lost.
+//! An incident: writes that a master had acknowledged are not in the surviving history.
 
-use hashslot_message::{Sentence, plural, sentence};
-use hashslot_node::Fact;
-use hashslot_sim::checker::hazard::Hazard;
+use hashslot_base::Time;
+use hashslot_message::{Message, Sentence, message, plural, sentence};
+use hashslot_node::{Fact, Reassignment};
+use hashslot_sim::requests::{Loss, LossKind};
 use hashslot_sim::step::Port;
-use hashslot_sim::{Event, EventKind};
-use hashslot_view::lookback::fact_of;
 
 use super::{Class, Rules};
-use crate::Wording;
 use crate::evidence::Context;
+use crate::evidence::world::Cluster;
+use crate::{Advice, Wording, cause, wording};
 
-/// The cluster of `node` has lost writes, and has had no failover since.
+/// One event has lost writes that `node` had acknowledged.
 #[derive(Clone, Debug)]
 pub struct WritesLost {
     pub(super) node: Port,
-    count: usize,
-    /// The trace position of the last loss.
-    pub(crate) position: usize,
+    clients: Message,
+    /// The loss of each client, oldest first; never empty.
+    losses: Vec<Loss>,
+    /// The trace position of the event, unless it was discarded.
+    trigger: Option<usize>,
 }
 
-pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<WritesLost> {
-    let count = Some(cluster.world.hazards().lost().count()).filter(|&count| count > 0)?;
-    let is_loss = |event: &Event| match &event.kind {
-        EventKind::Hazard(hazard) => matches!(**hazard, Hazard::WriteLost { owner, .. }
-            if cluster.holder(owner).is_some_and(|member| cluster.contains(member.port))),
-        _ => false,
+/// Finds the last `count_max` events that lost writes in the cluster, newest first.
+pub fn in_record(context: Context, count_max: usize) -> Vec<WritesLost> {
+    let Context { cluster, past, .. } = context;
+    let mut groups: Vec<((Port, Option<usize>), Vec<Loss>)> = Vec::new();
+    let is_here = |loss: &&Loss| {
+        cluster.contains(loss.node) || loss.survivor.is_some_and(|port| cluster.contains(port))
     };
-    let is_promotion = |event: &Event| matches!(fact_of(event), Some(Fact::BecameMaster { .. }));
-    let position = past.at(subject).last(|event| is_loss(event) || is_promotion(event))?;
-    is_loss(past.trace().get(position)?).then_some(WritesLost {
-        node: subject.port,
-        count,
-        position,
-    })
+    for loss in cluster.world.requests().losses().rev().filter(is_here) {
+        let key = (loss.node, trigger_of(loss, context));
+        match groups.iter().position(|(known, _)| *known == key) {
+            Some(index) => groups[index].1.insert(0, loss.clone()),
+            None if groups.len() == count_max => break,
+            None => groups.push((key, vec![loss.clone()])),
+        }
+    }
+    let problem = |((node, trigger), losses): (_, Vec<Loss>)| {
+        let clients = wording::clients(losses.iter().map(|loss| loss.client), past);
+        WritesLost { node, clients, losses, trigger }
+    };
+    groups.into_iter().map(problem).collect()
+}
+
+/// The trace position of the promotion, restart, demotion or slot assignment behind `loss`.
+fn trigger_of(loss: &Loss, Context { cluster, past, .. }: Context) -> Option<usize> {
+    let (then, node) = (past.until(loss.at), cluster.member(loss.node)?);
+    let survivor = loss.survivor.and_then(|port| cluster.member(port));
+    let claim = || {
+        then.at(survivor?).own_fact(|fact| {
+            matches!(
+                fact,
+                Fact::BecameMaster { .. }
+                    | Fact::Reassigned { how: Reassignment::Leads, .. }
+                    | Fact::SlotGiven { .. }
+                    | Fact::SlotsAssigned { .. }
+            )
+        })
+    };
+    let recorded = loss.cause.and_then(|id| past.trace().position(id));
+    match loss.how {
+        LossKind::Promotion | LossKind::OutdatedMaster => claim().or(recorded),
+        LossKind::Restart => {
+            then.at(node).start_of_process(survivor.unwrap_or(node).actor).or(recorded)
+        }
+        LossKind::Demotion => recorded.or_else(|| then.last_new_role(node)),
+        LossKind::SlotTaken => recorded.or_else(claim),
+    }
+}
+
+impl WritesLost {
+    /// The time at which the last of the writes was lost.
+    pub(crate) fn last_at(&self) -> Time {
+        let times = self.losses.iter().map(|loss| loss.at.max(loss.last_acknowledged));
+        times.fold(self.losses[0].at, Time::max)
+    }
+
+    /// The trace position of the event that lost the writes, unless it was discarded.
+    pub(crate) fn trigger(&self) -> Option<usize> {
+        self.trigger
+    }
+
+    fn writes(&self) -> Message {
+        let count: u64 = self.losses.iter().map(|loss| loss.writes).sum();
+        let writes = match self.losses.iter().all(|loss| loss.is_exact) {
+            true => plural!(count, "{count} write", "{count} writes"),
+            false => plural!(count, "about {count} write", "about {count} writes"),
+        };
+        let Some(first) = self.losses.iter().find_map(|loss| loss.examples.first()) else {
+            return writes;
+        };
+        let command = wording::command(first.command, first.key);
+        match count {
+            1 => message!("{writes} ({command})", writes, command),
+            _ => message!("{writes} (such as {command})", writes, command),
+        }
+    }
 }
 
 impl Rules for WritesLost {
@@ -44,14 +107,49 @@ impl Rules for WritesLost {
     fn sentence(&self, _: Wording) -> Sentence {
         sentence!(
             "problem-writes-lost",
-            "The cluster has lost {writes} that a master had confirmed.",
-            writes = plural!(self.count, "{count} write", "{count} writes")
+            "The cluster has lost {writes} that {node} had confirmed to {clients}. {reason}",
+            writes = self.writes(),
+            node = self.node,
+            clients = self.clients,
+            reason = wording::loss_reason(&self.losses[0])
         )
     }
 
-    /// The last loss, the promotion or restart behind it, and the user's step.
-    fn causes(&self, Context { past, .. }: Context) -> Option<Vec<usize>> {
-        let reason = past.chain(self.position).get(1).copied();
-        Some([vec![self.position], past.with_root(reason)].concat())
+    /// The event with the step behind it, and the fault that kept the writes from the survivor.
+    fn causes(&self, Context { cluster, subject, past }: Context) -> Option<Vec<usize>> {
+        let loss = &self.losses[0];
+        let survivor = loss.survivor.and_then(|port| cluster.member(port));
+        let earlier = match (loss.how, survivor) {
+            (LossKind::Restart, _) => {
+                let restarted = survivor.unwrap_or(subject);
+                past.with_root(past.until(loss.at).at(restarted).stop_of(restarted.actor))
+            }
+            (LossKind::Promotion | LossKind::OutdatedMaster, Some(survivor)) => {
+                let then = past.before(loss.last_acknowledged);
+                cause::of_no_delivery(Some(subject.port.into()), survivor, &then)
+            }
+            _ => Vec::new(),
+        };
+        Some([past.with_root(self.trigger), earlier].concat())
+    }
+
+    fn advice(&self, _: &Cluster) -> Option<Advice> {
+        Some(Advice::Specific(match self.losses[0].how {
+            LossKind::Promotion | LossKind::OutdatedMaster => sentence!(
+                "advice-wait",
+                "A master confirms a write before its replicas have it. Send WAIT after an \
+                 important write, and set min-replicas-to-write to limit such a loss."
+            ),
+            LossKind::Restart => sentence!(
+                "advice-fsync",
+                "Only appendonly yes with appendfsync always saves each write before the reply. \
+                 Or let a replica take over before the master starts again."
+            ),
+            LossKind::SlotTaken => sentence!(
+                "advice-keys-first",
+                "Move all keys of a slot with MIGRATE before you change its owner."
+            ),
+            LossKind::Demotion => return None,
+        }))
     }
 }

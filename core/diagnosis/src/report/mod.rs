@@ -3,6 +3,7 @@
 //! These types are for display only. Logic uses the typed form in [`crate::finding`].
 
 mod text;
+mod writes;
 
 use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Sentence, sentence};
@@ -16,10 +17,11 @@ use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::obstacle::earlier;
 use crate::wording::process_state;
-use crate::{Cause, Loss, Wording, finding, key_count, planner, status};
+use crate::{Cause, Loss, Wording, answer, finding, key_count, planner, status};
 
 pub use crate::compat::Severity;
 pub use text::timed;
+pub use writes::write_lines;
 
 /// The explanation of one node's state at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -33,11 +35,17 @@ pub struct Diagnosis {
     pub status: Sentence,
     /// The most severe problem that affects the node; `None` if there is none.
     pub finding: Option<Finding>,
-    /// The node's own, less severe problem, if `finding` is about lost writes.
+    /// The node's own, less severe problem, if `finding` is about requests or a past event.
     #[serde(default)]
     pub other_finding: Option<Finding>,
     /// The causal chain of the node's last change, effect first; empty if there was no change.
     pub last_change: Vec<Reason>,
+    /// What clients have lost or were refused through the cause of `finding`.
+    #[serde(default)]
+    pub impact: Vec<Sentence>,
+    /// The other losses, refusals and mistakes of the cluster's clients.
+    #[serde(default)]
+    pub client_findings: Vec<Finding>,
 }
 
 /// A problem, with its evidence and remedies.
@@ -142,19 +150,16 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
         let earlier_obstacles = earlier.iter().map(describe).collect();
         Finding { earlier_obstacles, ..Finding::of(&found, session, &names) }
     };
-    let found = finding::find(&cluster, asked, &past);
-    let context = Context { cluster: &cluster, subject: asked, past: &past };
-    let (found, other) = match finding::lost_writes(context, found.as_ref()) {
-        Some(lost) => (Some(lost), found),
-        None => (found, None),
-    };
+    let answer = answer::at(Context { cluster: &cluster, subject: asked, past: &past });
     let change = view::why_node(session.trace(), asked.actor, session.position());
     Some(Diagnosis {
         node: node.number(),
         elapsed: session.world().elapsed(),
         status: status(&cluster, asked, &names),
-        finding: found.map(report),
-        other_finding: other.map(report),
+        finding: answer.main.map(report),
+        other_finding: answer.other.map(report),
+        impact: answer.impact.iter().map(|problem| problem.sentence(Wording::World)).collect(),
+        client_findings: answer.of_clients.into_iter().map(report).collect(),
         last_change: change.map_or_else(Vec::new, |at| Reason::chain(session, &names, at)),
     })
 }

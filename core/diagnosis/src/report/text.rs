@@ -20,12 +20,16 @@ impl Diagnosis {
     /// Like [`Diagnosis::lines`], in any locale.
     #[doc(hidden)]
     pub fn lines_in(&self, locale: &dyn Locale) -> Vec<String> {
-        let headline = self.status.message().clone().then(self.verdict().into());
+        let headline = self.status.message().clone().then(self.summary());
         let mut lines = vec![headline.render(locale)];
         lines.extend(self.finding.iter().flat_map(|finding| finding_lines(finding, locale)));
         if let Some(other) = &self.other_finding {
             lines.push(other.other_message().render(locale));
             lines.extend(finding_lines(other, locale));
+        }
+        for found in &self.client_findings {
+            lines.push(found.client_message().render(locale));
+            lines.extend(finding_lines(found, locale));
         }
         let is_passing = |finding: &Finding| {
             matches!(finding.outlook, Outlook::Heals(_)) && finding.advice.is_none()
@@ -39,11 +43,27 @@ impl Diagnosis {
     /// The finding's problem, or the statement that there is none.
     pub fn verdict(&self) -> Sentence {
         let problem = self.finding.as_ref().map(|finding| finding.problem.clone());
-        problem.unwrap_or_else(|| sentence!("nothing-wrong", "Nothing is wrong here."))
+        problem.unwrap_or_else(|| match self.client_findings.is_empty() {
+            true => sentence!("nothing-wrong", "Nothing is wrong here."),
+            false => sentence!("node-works", "This node has no problem now."),
+        })
+    }
+
+    /// The impact on clients, and then the verdict.
+    #[doc(hidden)]
+    pub fn summary(&self) -> Message {
+        let prepend = |rest, impact: &Sentence| impact.message().clone().then(rest);
+        self.impact.iter().rfold(self.verdict().into(), prepend)
     }
 }
 
 impl Finding {
+    /// States the problem as one of [`Diagnosis::client_findings`].
+    #[doc(hidden)]
+    pub fn client_message(&self) -> Message {
+        message!("What clients saw: {problem}", problem = self.problem)
+    }
+
     /// States the problem as that of [`Diagnosis::other_finding`].
     #[doc(hidden)]
     pub fn other_message(&self) -> Message {

@@ -148,11 +148,16 @@ impl Mismatch {
 
 impl Finding {
     /// Whether only the wording of `$ why`, `$ events` or `$ facts` output differs. Any release may
-    /// reword it, so only a strict test fails.
+    /// reword it, so only a strict test fails. The same holds for the lines below the totals of
+    /// `$ writes`, if the lesson expects none.
     pub fn is_wording(&self) -> bool {
-        let Finding::Output(Mismatch { action: Line::Ask(ask), got, .. }) = self else {
+        let Finding::Output(Mismatch { action: Line::Ask(ask), expected, got, order, .. }) = self
+        else {
             return false;
         };
+        if *ask == Query::Writes {
+            return matches(expected, &got[..got.len().min(1)], *order, &mut Ids::default());
+        }
         matches!(ask, Query::Why(_) | Query::Events { .. } | Query::Facts(_))
             && !got.iter().any(|line| line.starts_with("(refused) "))
     }

@@ -80,13 +80,15 @@ impl Verdict {
             Some(Some(harm)) => NextFailure::Fails(harm.english()),
         };
         let (tried, harm) = trials.map(|trials| (trials.tried, trials.harm)).unwrap_or_default();
-        // `hazards().lost()` omits writes that a command deleted, so count the missing keys too.
-        let lost_writes = session.world().hazards().lost().count().max(missing.workload_keys.len());
+        let world = session.world();
+        let workload = world.workload().and_then(|(actor, _)| world.requests().of_actor(actor));
+        // The record omits writes that a command deleted, so count the missing keys too.
+        let lost_writes = workload.map_or(0, |client| client.counts.lost);
         Verdict {
             is_solved: false,
             serves: *serves,
             lost_keys: missing.quoted_keys(),
-            lost_workload_writes: lost_writes as u64,
+            lost_workload_writes: lost_writes.max(missing.workload_keys.len() as u64),
             took,
             steps,
             hints,

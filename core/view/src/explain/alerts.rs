@@ -80,6 +80,13 @@ pub(super) fn is_change(fact: &Fact) -> bool {
     is_new_role(fact) || fact.alert().is_some_and(|alert| is_meant(alert.signal))
 }
 
+/// Whether `later` ends the SDOWN, ODOWN or TILT that began with `state`.
+pub(super) fn is_ended_by(state: &Alert, later: &Alert) -> bool {
+    use Signal::{Odown, Sdown, SdownOver, Tilt, TiltOver};
+    state.about == later.about
+        && matches!((state.signal, later.signal), (Sdown | Odown, SdownOver) | (Tilt, TiltOver))
+}
+
 /// Returns the instance whose status `fact` changes in a Sentinel's view.
 pub(super) fn view_subject(fact: &Fact) -> Option<NodeId> {
     use Signal::{Fellow, Odown, OdownOver, Replica, Sdown, SdownOver, Switch};

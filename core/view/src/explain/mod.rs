@@ -73,7 +73,7 @@ pub fn full_chain(trace: &Trace, names: &Names, position: usize) -> Vec<Because>
 }
 
 /// Returns the trace position of a node's last change of role or state before `until`; if there
-/// was none, of its last notable fact.
+/// was none, of its last notable fact. For a state that has ended, returns its end.
 pub fn why_node(trace: &Trace, owner: ActorId, until: usize) -> Option<usize> {
     let last = |found: &dyn Fn(&Event) -> bool, until: usize| {
         let past = (trace.start()..until.min(trace.len())).rev();
@@ -86,7 +86,24 @@ pub fn why_node(trace: &Trace, owner: ActorId, until: usize) -> Option<usize> {
     // Prefer a role change at the same instant: it often causes the state change, and is what the
     // user means.
     let role = last(&is_change_of_role, last_change).filter(|&(_, then)| then == at);
-    Some(role.map_or(last_change, |(role, _)| role))
+    let change = role.map_or(last_change, |(role, _)| role);
+    let is_end = |event: &Event| {
+        let facts = trace.get(change).and_then(fact_of).zip(fact_of(event));
+        event.id.owner == owner && facts.is_some_and(|(state, later)| is_ended_by(state, later))
+    };
+    Some(
+        (change..until.min(trace.len()))
+            .find(|&at| trace.get(at).is_some_and(is_end))
+            .unwrap_or(change),
+    )
+}
+
+/// Whether `later` ends the state that began with `state`.
+fn is_ended_by(state: &Fact, later: &Fact) -> bool {
+    match state.alert().zip(later.alert()) {
+        Some((state, later)) => alerts::is_ended_by(state, later),
+        None => is_down(state) && matches!(later, Fact::StateChanged { to: Health::Ok, .. }),
+    }
 }
 
 /// Returns the trace position before `until` at which node `by` last changed its view of node `of`.
@@ -206,7 +223,7 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
         Fact::BecameReplica { of, why: ReplicaReason::SlotsTaken } => {
             let given =
                 back.own_fact(|fact| matches!(fact, Fact::SlotGiven { to, .. } if to == of));
-            given.max(back.claim_of(*of)).into()
+            back.outdated_promotion(*of).or_else(|| given.max(back.claim_of(*of))).into()
         }
         Fact::BecameReplica { why: ReplicaReason::SubReplica, .. } => back
             .own_fact(|fact| matches!(fact, Fact::PeerRoleChanged { master: Some(_), .. }))
@@ -255,7 +272,7 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
         Fact::StateChanged { to: Health::Fail, why: StateReason::Minority { .. } } => back
             .own_fact(|fact| matches!(fact, Fact::PfailSet { .. } | Fact::FailHeard { .. }))
             .into(),
-        Fact::StateChanged { to: Health::Ok, .. } => back.own_fact(is_recovery).into(),
+        Fact::StateChanged { to: Health::Ok, .. } => recovery(back).into(),
         Fact::StateHeld { why: StateHeld::Rejoin, .. } => back.own_fact(is_down).into(),
         Fact::StateHeld { why: StateHeld::Writable, .. } => {
             back.start_of_process(back.owner).into()
@@ -392,7 +409,7 @@ fn of_note(back: &Lookback, note: &ClientNote) -> Option<usize> {
 }
 
 /// Finds why `node` replied with the error `text`: why it is not serving, or where the slot went.
-fn error_cause(back: &Lookback, node: ActorId, text: &str) -> Option<usize> {
+pub fn error_cause(back: &Lookback, node: ActorId, text: &str) -> Option<usize> {
     let last = |found: fn(&Fact) -> bool| back.last_fact(node, found);
     let demoted = || last(|fact| matches!(fact, Fact::BecameReplica { .. }));
     match text.split(' ').next()? {
@@ -435,9 +452,20 @@ fn is_down(fact: &Fact) -> bool {
     matches!(fact, Fact::StateChanged { to: Health::Fail, .. })
 }
 
-/// Whether `fact` can return the cluster state to ok.
-fn is_recovery(fact: &Fact) -> bool {
-    matches!(fact, Fact::SlotsMoved { .. } | Fact::BecameMaster { .. } | Fact::FailCleared { .. })
+/// Finds the fact that returned the cluster state of `back.owner` to ok.
+fn recovery(back: &Lookback) -> Option<usize> {
+    let found = back.own_fact(|fact| {
+        matches!(
+            fact,
+            Fact::SlotsMoved { .. }
+                | Fact::SlotsAssigned { .. }
+                | Fact::SlotGiven { .. }
+                | Fact::BecameMaster { .. }
+                | Fact::FailCleared { .. }
+                | Fact::PfailCleared { .. }
+        )
+    });
+    found.filter(|_| found > back.own_fact(is_down).max(back.start_of_process(back.owner)))
 }
 
 #[cfg(test)]

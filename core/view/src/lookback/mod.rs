@@ -90,7 +90,12 @@ impl Lookback<'_> {
     /// Finds the event in which the candidate `self.owner` started its election for `epoch`, with
     /// the votes received as contributing events.
     pub fn election(&self, epoch: u64) -> Reason {
-        self.election_with(epoch, |&at| self.is_vote(at))
+        let election = self.election_with(epoch, |&at| self.is_vote(at));
+        // A replica can win twice with the same votes; the second time has its own trigger.
+        match self.own_fact(is_role_change) > election.next && election.next.is_some() {
+            true => self.manual_failover().or_else(|| self.last_failure()).into(),
+            false => election,
+        }
     }
 
     /// Finds the event in which the candidate `self.owner` started its election for `epoch`, with
@@ -221,6 +226,15 @@ impl Lookback<'_> {
             ),
         });
         claim.max(self.discovery_of(peer))
+    }
+
+    /// Finds the promotion that is the last role change of `self.owner`, if `peer` had claimed its
+    /// slots before that.
+    pub fn outdated_promotion(&self, peer: NodeId) -> Option<usize> {
+        let at = self.own_fact(is_role_change)?;
+        let given = self.own_fact(|fact| matches!(fact, Fact::SlotGiven { .. }));
+        let is_promotion = matches!(fact_of(self.trace.get(at)?)?, Fact::BecameMaster { .. });
+        (is_promotion && given.max(self.claim_of(peer)) < Some(at)).then_some(at)
     }
 
     /// Finds the event in which the node `self.owner` added `peer` to its known nodes.

@@ -18,6 +18,14 @@ pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> 
         Some(Severity::Outage) => "outage",
         Some(_) => "warning",
     };
+    let of_clients = |found: &Finding| {
+        html! {
+            <>
+                <h3 class="topic">{ render(&found.client_message()) }</h3>
+                { details(found, diagnosis.elapsed, shown, client) }
+            </>
+        }
+    };
     html! {
         <section id="diagnosis">
             <div class={classes!("finding", tone)} role="status">
@@ -25,7 +33,7 @@ pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> 
                     { diagnosis.status.render(current()) }
                     <time>{ format_time(diagnosis.elapsed) }</time>
                 </h3>
-                <p>{ diagnosis.verdict().render(current()) }</p>
+                <p>{ render(&diagnosis.summary()) }</p>
             </div>
             if let Some(finding) = &diagnosis.finding {
                 { details(finding, diagnosis.elapsed, shown, client) }
@@ -34,6 +42,7 @@ pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> 
                 <h3 class="topic">{ render(&other.other_message()) }</h3>
                 { details(other, diagnosis.elapsed, shown, client) }
             }
+            { for diagnosis.client_findings.iter().map(of_clients) }
         </section>
     }
 }
