@@ -97,6 +97,26 @@ class Cluster:
                 return int(arc["owner"])
         raise LookupError(f"no node owns the slot {slot} of {key!r}")
 
+    def requests(self) -> dict[str, Any]:
+        """Counts the outcomes of all clients' requests: `served`, `refused`, `lost` and more."""
+        return dict(self._ask("GET", "/api/clients")["requests"])
+
+    def clients(self) -> list[dict[str, Any]]:
+        """Returns each client's `name`, `requests`, `outages`, `losses` and `mistakes`."""
+        return list(self._ask("GET", "/api/clients")["clients"])
+
+    def mistakes(self, *, probable: bool = False) -> list[dict[str, Any]]:
+        """Returns the certain mistakes of all clients, for `assert not cluster.mistakes()`.
+
+        With `probable`, it includes missing timeouts and blind retries, which no server can prove.
+        """
+        return [
+            {"client": client["name"], **mistake}
+            for client in self.clients()
+            for mistake in client["mistakes"]
+            if probable or mistake["certain"]
+        ]
+
     def save(self, path: str | os.PathLike[str]) -> None:
         """Saves the run so far to a file, which `hashslot run` and the web app can replay."""
         Path(path).write_bytes(self._request("GET", "/api/run"))

@@ -1,6 +1,7 @@
 """The fixture `hashslot`: a simulated Redis Cluster for each test that requests one.
 
 If a test fails, its run is saved to a file, which can be opened in the lab and stepped through.
+The report also says what the clients saw, and which mistakes they made.
 """
 
 from __future__ import annotations
@@ -32,9 +33,17 @@ def hashslot(
     with Cluster(*hashslot_options) as cluster:
         yield cluster
         if getattr(request.node, HAS_FAILED, False):
+            _print_requests(cluster)
             run = tmp_path / "hashslot.session"
             cluster.save(run)
             print(f"The run of the cluster is in {run}: drop this file on the page of hashslot.")
+
+
+def _print_requests(cluster: Cluster) -> None:
+    counts = "{served} served, {refused} refused, {lost} lost, {unknown} unknown to the client"
+    print(f"Requests: {counts.format_map(cluster.requests())}.")
+    for mistake in cluster.mistakes(probable=True):
+        print("{client}: {evidence} {advice}".format_map(mistake))
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -72,8 +72,8 @@ pub fn build(
         now,
         passed: from.map(|from| place.at.since(from)),
         flights: from.map_or_else(Vec::new, |from| {
-            view::flights(
-                trace,
+            view::flights_of(
+                (trace, Some(world.requests())),
                 &names,
                 (origin, world.external_actor()),
                 (from, place.at),
@@ -98,7 +98,8 @@ pub fn build(
 fn redirects(session: &Session, names: &Names, at: Time) -> Vec<view::Redirected> {
     let (world, trace) = (session.world(), session.trace());
     let until = trace.at(at + SimDuration::from_micros(1));
-    let of = |outside| view::redirects(trace, names, (outside, world.origin()), until);
+    let sources = (trace, Some(world.requests()));
+    let of = |outside| view::redirects_of(sources, names, (outside, world.origin()), until);
     world.external_actor().map_or_else(Vec::new, of)
 }
 

@@ -4,11 +4,13 @@
 //! changed the receiver's state, or all. Messages lost to a partition are included: they depart but
 //! never arrive.
 
-use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_base::{ActorId, ConnId, SimDuration, Time};
 use hashslot_sim::event::{Event, EventKind, PacketSummary};
+use hashslot_sim::requests::RequestRecord;
 use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
+use crate::clients::card_of;
 use crate::events::named;
 use crate::names::Names;
 
@@ -37,6 +39,9 @@ pub struct Flight {
     pub left: SimDuration,
     /// The arrival time, since the cluster was formed; `None` if the message was lost.
     pub arrived: Option<SimDuration>,
+    /// The card of the real client that is the sender or the receiver, if it is known.
+    #[serde(default)]
+    pub card: Option<String>,
 }
 
 /// The maximum number of flights returned; more would be unreadable.
@@ -46,9 +51,9 @@ const FLIGHTS_MAX: usize = 400;
 const EXTERNAL_MAX: usize = 16;
 
 /// Returns the messages that arrived or were lost in `(after, until]`, filtered by `traffic`.
-/// `outside` is the actor that represents external clients.
-pub fn flights(
-    trace: &Trace,
+/// `outside` is the actor that represents external clients, and `record` tells them apart.
+pub fn flights_of(
+    (trace, record): (&Trace, Option<&RequestRecord>),
     names: &Names,
     (origin, outside): (Time, Option<ActorId>),
     (after, until): (Time, Time),
@@ -70,7 +75,23 @@ pub fn flights(
     };
     let events = window.filter_map(|position| trace.get(position));
     let shown = events.filter(|event| is_shown(event));
-    shown.filter_map(|event| flight(trace, names, origin, event)).take(FLIGHTS_MAX).collect()
+    let with_card = |event: &Event| {
+        let conn = outside.and_then(|outside| connection_of(trace, event, outside));
+        let card = conn.and_then(|conn| card_of(record, conn));
+        Some(Flight { card, ..flight(trace, names, origin, event)? })
+    };
+    shown.filter_map(with_card).take(FLIGHTS_MAX).collect()
+}
+
+/// Returns the connection on which `party` received or sent the message that arrives in `event`.
+fn connection_of(trace: &Trace, event: &Event, party: ActorId) -> Option<ConnId> {
+    let own = if event.id.owner == party { event } else { trace.find(event.cause?)? };
+    match own.kind {
+        EventKind::Received { conn, .. } | EventKind::Sent { conn, .. } => {
+            (own.id.owner == party).then_some(conn)
+        }
+        _ => None,
+    }
 }
 
 /// Whether `event` is the arrival of a message to or from the given actor.
@@ -98,6 +119,7 @@ fn flight(trace: &Trace, names: &Names, origin: Time, event: &Event) -> Option<F
         what: kind_of(what, names, from, sent),
         left: left.since(origin),
         arrived: arrived.map(|at| at.since(origin)),
+        card: None,
     })
 }
 

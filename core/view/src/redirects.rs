@@ -3,9 +3,11 @@
 use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_sim::client::{ClientNote, Redirect};
 use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::requests::RequestRecord;
 use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
+use crate::clients::card_of;
 use crate::names::Names;
 
 /// A redirect sent to an external client.
@@ -19,6 +21,9 @@ pub struct Redirected {
     pub by: Option<String>,
     /// The redirect's text: `MOVED 3999 127.0.0.1:7000`.
     pub text: String,
+    /// The card of the client that got the redirect, if it is known.
+    #[serde(default)]
+    pub card: Option<String>,
 }
 
 /// The maximum number of redirects returned.
@@ -27,8 +32,8 @@ const SHOWN_MAX: usize = 8;
 const SCANNED_MAX: usize = 20_000;
 
 /// Returns the last redirects of external clients before trace position `until`, oldest first.
-pub fn redirects(
-    trace: &Trace,
+pub fn redirects_of(
+    (trace, record): (&Trace, Option<&RequestRecord>),
     names: &Names,
     (outside, origin): (ActorId, Time),
     until: usize,
@@ -36,7 +41,7 @@ pub fn redirects(
     let first = trace.start().max(until.saturating_sub(SCANNED_MAX));
     let found = |position: usize| {
         let event = trace.get(position).filter(|event| event.id.owner == outside)?;
-        redirected(trace, names, origin, position, event)
+        redirected((trace, record), names, origin, position, event)
     };
     let mut last: Vec<Redirected> =
         (first..until).rev().filter_map(found).take(SHOWN_MAX).collect();
@@ -45,7 +50,7 @@ pub fn redirects(
 }
 
 fn redirected(
-    trace: &Trace,
+    (trace, record): (&Trace, Option<&RequestRecord>),
     names: &Names,
     origin: Time,
     position: usize,
@@ -61,10 +66,13 @@ fn redirected(
         Some(host) => format!("{host}:{}", to.port()),
         None => to.to_string(),
     };
-    let by = match event.cause.and_then(|cause| trace.find(cause)).map(|event| &event.kind) {
-        Some(EventKind::Received { from: Some(from), .. }) => Some(names.actor(*from).to_owned()),
-        _ => None,
+    let arrival = event.cause.and_then(|cause| trace.find(cause));
+    let (by, card) = match arrival.map(|event| &event.kind) {
+        Some(&EventKind::Received { from: Some(from), conn, .. }) => {
+            (Some(names.actor(from).to_owned()), card_of(record, conn))
+        }
+        _ => (None, None),
     };
     let text = format!("{kind} {slot} {to}");
-    Some(Redirected { position, elapsed: event.at.since(origin), by, text })
+    Some(Redirected { position, elapsed: event.at.since(origin), by, text, card })
 }

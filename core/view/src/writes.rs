@@ -9,6 +9,7 @@ use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
 use serde::{Deserialize, Serialize};
 
+use crate::clients::{Episode, episodes};
 use crate::names::Names;
 use crate::own_writes::{OwnWrite, own_writes};
 use crate::preview::{KeyInfo, key_info, preview};
@@ -18,6 +19,7 @@ use crate::{EventDescription, describe_event};
 
 /// The state of writes, replication and keys at one instant.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub struct Writes {
     /// Whether a workload generator is running, or has run.
     pub is_loaded: bool,
@@ -33,7 +35,13 @@ pub struct Writes {
     pub keys: Vec<KeyCopies>,
     /// The total number of distinct keys on all nodes.
     pub key_count: u64,
+    /// The latest outages and losses of the workload and of real clients, newest last.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub episodes: Vec<Episode>,
 }
+
+binary_fields!(Writes: episodes);
 
 /// A master's replication stream and the progress of its replicas.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -104,14 +112,16 @@ pub fn writes(world: &World, trace: &Trace, stage: &Stage, position: usize) -> W
         .collect();
     lost.reverse();
     let (keys, key_count) = copies(world, stage);
+    let workload = world.workload().and_then(|(actor, _)| world.requests().of_actor(actor));
     Writes {
         is_loaded: world.workload().is_some(),
-        acknowledged: world.workload().map_or(0, |(_, workload)| workload.ledger().count()),
+        acknowledged: workload.map_or(0, |client| client.counts.acknowledged),
         lost,
         own: own_writes(world, trace, stage, position + 1),
         streams: streams(world, stage),
         keys,
         key_count,
+        episodes: episodes(world),
     }
 }
 

@@ -101,6 +101,26 @@ fn a_failed_test_in_python_keeps_its_run() {
 }
 
 #[test]
+fn a_failed_test_in_python_reports_the_requests_and_mistakes() {
+    let test = "import pytest, redis
+def test_keys(hashslot):
+    client = redis.Redis(hashslot.host, hashslot.port, client_name='shop')
+    client.set('bar', 1)
+    assert hashslot.requests()['acknowledged'] == 1 and not hashslot.mistakes()
+    with pytest.raises(redis.ResponseError):
+        client.mget('bar', 'foo')
+    assert not hashslot.mistakes()
+";
+    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR")).join("pytest-mistakes");
+    fs::create_dir_all(&folder).unwrap();
+    fs::write(folder.join("test_it.py"), test).unwrap();
+    let Some(mut command) = pytest(&folder) else { return };
+    let printed = String::from_utf8(command.output().unwrap().stdout).unwrap();
+    assert!(printed.contains("Requests: 1 served, 1 refused, 0 lost"), "{printed}");
+    assert!(printed.contains("shop: The client puts keys of several slots"), "{printed}");
+}
+
+#[test]
 fn the_plugin_works_in_pytest_6() {
     let python = root().join(".tools/pytest-6/bin/python");
     if !python.exists() {

@@ -62,7 +62,7 @@ async fn a_redirect_of_a_real_client_is_seen_while_it_happens() {
     page.evaluate(RECORD_REDIRECTS).await;
 
     let mut client = InlineClient::connect(served.first_port);
-    page.wait_for_text("#far-end", "1 client is connected").await;
+    page.wait_for_text("#far-end", "1 connection is open").await;
     let (key, slot) = REMOTE_KEY;
     let moved = format!("MOVED {slot} 127.0.0.1:{}", served.port(2));
     assert_eq!(client.command(&format!("GET {key}")).unwrap(), format!("-{moved}"));

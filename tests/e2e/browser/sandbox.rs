@@ -15,7 +15,8 @@ async fn grows_and_shrinks(device: InputDevice) {
     assert_eq!((count("is a master"), count("is a replica")), (3, 3), "{cluster:#?}");
     let counts = user.page.find("#write-counts").await.text().await.unwrap();
     let (written, rest) = counts.split_once(' ').unwrap();
-    assert!(written.parse::<u32>().unwrap() > 500 && rest == "written, 0 lost", "{counts}");
+    assert!(written.parse::<u32>().unwrap() > 500, "{counts}");
+    assert_eq!(rest, "written, 0 refused, 0 lost");
     let commands = user.commands().await;
     assert_eq!(commands.len(), 25, "{commands:#?}");
     assert!(commands[14].contains("rebalance 127.0.0.1:7000 --cluster-use-empty-masters"));

@@ -22,7 +22,7 @@ async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
     let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#far-end", "No client is connected").await;
     let mut client = served.connect(1);
-    page.wait_for_text("#far-end", "1 client is connected").await;
+    page.wait_for_text("#far-end", "1 connection is open").await;
     let moved = client.command("GET bar");
     served.perform("$ run 10ms");
     page.wait_for_text(".redirects", &moved).await;
@@ -30,6 +30,41 @@ async fn the_page_shows_the_redirects_and_the_failover_of_a_served_cluster() {
     served.perform("$ run 10s");
     page.find(&format!("#stage .node.master[data-port='{}']", served.port(3))).await;
     page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn a_real_client_has_a_card_among_many_and_is_told_its_mistake() {
+    const NAME: &str = "<i>shop</i>";
+    let Some(browser) = Browser::pooled().await else { return };
+    let served = Served::start(&[]);
+    let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
+    let mut shop = served.connect(0);
+    shop.command(&format!("CLIENT SETNAME {NAME}"));
+    shop.command("SET bar 1");
+    let (from, to) = (served.port(0), served.port(1));
+    served.perform(&format!("{from}> CLUSTER SETSLOT 5061 MIGRATING <id {to}>"));
+    assert!(shop.command("MGET bar {bar}:new").starts_with("TRYAGAIN"));
+    let card = format!("#stage .client[aria-label^='{NAME}']");
+    page.wait_for_text(&card, "TRYAGAIN").await;
+
+    assert!(shop.command("MGET bar foo").starts_with("CROSSSLOT"));
+    let mut crowd: Vec<_> = (0..20).map(|_| served.connect(2)).collect();
+    crowd.iter_mut().for_each(|client| assert_eq!(client.command("GET foo"), "(nil)"));
+    page.wait_for_text(".client-reports summary", "17 more clients").await;
+    page.wait_for_text(".client-reports li", NAME).await;
+    page.wait_for_text(".client-mistake", &format!("{from} answered MGET bar with CROSS")).await;
+    for screen in [Screen::DESKTOP, Screen::PHONE] {
+        page.resize(screen).await;
+        page.find(&format!("{card} .tone-bad")).await;
+        page.wait_for_text("#stage .client[data-client='outside']", "more").await;
+        page.wait_until_stable().await;
+        page.assert_fits().await;
+        assert_eq!(page.audit("real clients").await, [""; 0]);
+    }
+    page.assert_clean().await;
+    let link = page.evaluate("return document.querySelector('.client-mistake a').href;").await;
+    page.goto(link.as_str().unwrap()).await;
+    page.wait_for_text("h1", "CROSSSLOT").await;
 }
 
 #[tokio::test]

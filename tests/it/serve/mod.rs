@@ -1,5 +1,6 @@
 //! End-to-end tests of `hashslot serve --redis` with the real binary, sockets and files.
 
+mod clients;
 mod control;
 mod faults;
 mod live;

@@ -54,7 +54,7 @@ async fn shoot_served(browser: &Browser, (screen, theme): (Screen, Theme), name:
         client.command(&format!("GET {key}")).expect("it is answered");
     }
     let mut client = InlineClient::connect(served.port(0));
-    page.wait_for_text("#far-end", "2 clients are connected").await;
+    page.wait_for_text("#far-end", "2 connections are open").await;
     page.wait_until_stable().await;
     client.command("GET foo").expect("it is answered");
     page.find("#stage .message").await;

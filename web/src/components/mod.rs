@@ -1,6 +1,7 @@
 //! The UI components, one per file. Each renders plain data and reports the user's actions.
 
 pub mod arrival;
+mod client_reports;
 pub mod course;
 pub mod dock;
 mod ending;

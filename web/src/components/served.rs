@@ -1,10 +1,11 @@
-//! The column beside the stage for a served cluster: how to connect, the number of clients, and the
+//! The column beside the stage for a served cluster: how to connect, what each client saw, and the
 //! latest redirects.
 
 use std::rc::Rc;
 
 use yew::prelude::*;
 
+use super::client_reports::client_reports;
 use super::format_time;
 use crate::lab::{Clock, Redirected, ServedStatus, ViewState};
 use crate::locale::{sentences, t, tn};
@@ -23,11 +24,14 @@ pub fn ServedColumn(props: &Props) -> Html {
     let shown = props.shown.as_deref();
     let served = shown.and_then(|shown| shown.live.as_ref()).map(|live| &live.served);
     let port = shown.and_then(|shown| shown.ports.first().copied());
+    let cards = shown.iter().flat_map(|shown| &shown.scene.clients);
+    let reports: Vec<_> = cards.filter_map(|card| card.real()).collect();
     html! {
         <main class="lesson" aria-label={t!("Served cluster")} tabindex="0">
           <div class="lesson-block">
             <h2>{ t!("Served cluster") }</h2>
             <p id="far-end" role="status">{ status(props.far_end, served) }</p>
+            if !reports.is_empty() { { client_reports(reports) } }
             if let Some(port) = port {
                 <p>{ t!("Connect a client of your own to any node, for example:") }</p>
                 <pre><code>{ format!("redis-cli -c -p {port}") }</code></pre>
@@ -62,7 +66,7 @@ fn redirect(entry: &Redirected) -> Html {
     }
 }
 
-/// Describes the state of the connection, the number of clients, and whether the clock is paused.
+/// Describes the link to the server, the connections of clients, and whether the clock is paused.
 fn status(far_end: ConnectionStatus, served: Option<&ServedStatus>) -> String {
     match (far_end, served) {
         (ConnectionStatus::Disconnected { retry_s }, _) => {
@@ -75,7 +79,7 @@ fn status(far_end: ConnectionStatus, served: Option<&ServedStatus>) -> String {
             let clients = match served.clients {
                 0 => t!("No client is connected."),
                 count => {
-                    tn!(count, "{count} client is connected.", "{count} clients are connected.")
+                    tn!(count, "{count} connection is open.", "{count} connections are open.")
                 }
             };
             match served.clock {

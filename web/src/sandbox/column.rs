@@ -117,17 +117,25 @@ fn traffic(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Htm
     let can_switch = sandbox.has_traffic || !Nodes(shown).owners().is_empty();
     let onclick = handler(client, can_switch.then(|| Click::Run(line.to_owned())));
     let counts = shown.scene.clients.iter().find_map(|card| match card.role {
-        ClientRole::Workload { acknowledged, lost } => Some((acknowledged, lost)),
+        ClientRole::Workload { acknowledged, lost } => {
+            Some((acknowledged, card.report.as_ref().map_or(0, |report| report.refused()), lost))
+        }
         _ => None,
     });
+    let tone = |refused: u64, lost: u64| match (refused, lost) {
+        (0, 0) => "dim",
+        (_, 0) => "outage",
+        _ => "lost",
+    };
     html! {
         <p class="traffic">
             <button id="traffic-switch" type="button" role="switch" {onclick}
                 aria-checked={sandbox.has_traffic.to_string()}
                 aria-disabled={(!can_switch).to_string()}>{ t!("Traffic") }</button>
-            if let Some((written, lost)) = counts {
-                <span id="write-counts" class={if lost > 0 { "lost" } else { "dim" }}>
-                    { t!("{written} written, {lost} lost", written, lost) }
+            if let Some((written, refused, lost)) = counts {
+                <span id="write-counts" class={tone(refused, lost)}>
+                    { t!("{written} written, {refused} refused, {lost} lost",
+                        written, refused, lost) }
                 </span>
             }
         </p>

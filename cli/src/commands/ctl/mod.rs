@@ -69,6 +69,8 @@ struct ConnectionArgs {
 enum Verb {
     /// Show nodes, clock and clients
     Status,
+    /// Show the requests, lost writes and mistakes of each client
+    Clients,
     /// Run a line, as at the prompt of `hashslot shell`
     Do {
         /// A line, such as '$ kill 7000' or '7000> GET k'
@@ -115,6 +117,7 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
     let server = ApiClient::new(&args.to.at, args.to.secret()?);
     let (response, lines): (Value, fn(&Value) -> Vec<String>) = match &args.verb {
         Verb::Status => (server.get("api/status")?, show::status),
+        Verb::Clients => (server.get("api/clients")?, show::clients),
         Verb::Do { line } => {
             let line = typed::lines(line).join("\n");
             (server.post("api/do", &json!({ "line": line }))?, show::printed)

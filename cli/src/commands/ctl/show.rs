@@ -4,6 +4,7 @@ use std::io::Write;
 
 use hashslot::failure::Failure;
 use hashslot::output;
+use hashslot::terminal::sanitize;
 use serde_json::Value;
 
 pub fn print(lines: &[String]) -> Result<(), Failure> {
@@ -35,6 +36,29 @@ pub fn status(response: &Value) -> Vec<String> {
     let troubles = list(&response["troubles"]).iter().map(|trouble| format!("! {}", text(trouble)));
     lines.extend(troubles);
     lines
+}
+
+pub fn clients(response: &Value) -> Vec<String> {
+    let mut lines = Vec::new();
+    for client in list(&response["clients"]) {
+        let (name, requests) = (text(&client["name"]), &client["requests"]);
+        let [served, refused, lost, unknown] =
+            ["served", "refused", "lost", "unknown"].map(|field| &requests[field]);
+        lines.push(format!(
+            "{name}: {served} served, {refused} refused, {lost} lost, {unknown} unknown to it"
+        ));
+        let refusals = requests["refusals"].as_object().into_iter().flatten();
+        lines.extend(refusals.map(|(reason, count)| format!("  {reason}: {count}")));
+        for mistake in list(&client["mistakes"]) {
+            lines.push(format!("  ! {}", text(&mistake["evidence"])));
+            lines.push(format!("    {}", text(&mistake["advice"])));
+            lines.push(format!("    See /{} on the page.", text(&mistake["answer"])));
+        }
+    }
+    if lines.is_empty() {
+        lines.push("no client has made a request yet".to_owned());
+    }
+    lines.iter().map(|line| sanitize(line)).collect()
 }
 
 pub fn clock(response: &Value) -> Vec<String> {

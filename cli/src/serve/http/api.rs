@@ -177,7 +177,8 @@ pub async fn not_found() -> ApiError {
     ApiError::new(
         StatusCode::NOT_FOUND,
         "there is nothing here",
-        "the interface has /api/status, stage, events, why, do, clock and run; /metrics; /healthz",
+        "the interface has /api/status, stage, clients, events, why, do, clock and run; /metrics; \
+         /healthz",
     )
 }
 

@@ -5,6 +5,7 @@
 //! programs use the JSON API and the Prometheus metrics.
 
 mod api;
+mod clients;
 mod error;
 mod guard;
 mod live;
@@ -62,6 +63,7 @@ pub fn router(control: Control, guard: Guard, page: Page) -> Router {
         .route("/metrics", get(metrics::metrics))
         .route("/api/status", get(api::status))
         .route("/api/stage", get(api::stage))
+        .route("/api/clients", get(clients::clients))
         .route("/api/events", get(api::events))
         .route("/api/why", get(api::why))
         .route("/api/run", get(api::run))

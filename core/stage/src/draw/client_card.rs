@@ -4,7 +4,7 @@ use hashslot_message::message;
 use hashslot_view::scene::{ClientCard, ClientRole};
 
 use super::shapes::{group, rect, text, translate};
-use super::{network, row};
+use super::{client_overflow, network, row};
 use crate::geometry::{Point, Rect};
 use crate::layout::side_by_side;
 use crate::markup::{Attribute, Element};
@@ -20,6 +20,8 @@ const WIDTH_MIN: [f64; 2] = [104.0, 170.0];
 pub struct Client {
     /// The name by which messages refer to the client.
     pub id: String,
+    /// The names of the real clients that share this card.
+    shared_by: Vec<String>,
     pub area: Rect,
     pub is_outside: bool,
     /// The card's `aria-label`, which includes the rows that do not fit.
@@ -42,15 +44,26 @@ pub fn cards(sources: &Sources) -> Vec<Client> {
     if shown.is_empty() {
         shown.push(&unused);
     }
-    let (inner, mut outer): (Vec<&ClientCard>, Vec<&ClientCard>) =
-        shown.into_iter().partition(|client| layout.network.is_some() && !client.is_outside);
-    let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
-    outer = most_recent(outer, room as usize);
-    let outer_areas = side_by_side(layout.clients, outer.len());
     let inner_areas = network::client_areas(layout);
-    let inner = most_recent(inner, inner_areas.len());
+    let room = (layout.clients.width() / WIDTH_MIN[usize::from(!layout.is_narrow())]).max(1.0);
+    // Real clients leave one place for the simulated ones.
+    let places = if layout.network.is_some() { inner_areas.len() } else { room as usize };
+    let reserved = usize::from(shown.iter().any(|client| client.real().is_none()));
+    let overflow = client_overflow::fold(&mut shown, places.saturating_sub(reserved).max(1));
+    let real = sources.scene.clients.iter().filter(|client| client.real().is_some());
+    let folded = real.filter(|client| shown.iter().all(|kept| kept.name != client.name));
+    let folded: Vec<String> = folded.map(|client| client.name.clone()).collect();
+    shown.extend(&overflow);
+    let (inner, outer): (Vec<&ClientCard>, Vec<&ClientCard>) =
+        shown.into_iter().partition(|client| layout.network.is_some() && !client.is_outside);
+    let (outer, inner) = (most_recent(outer, room as usize), most_recent(inner, inner_areas.len()));
+    let outer_areas = side_by_side(layout.clients, outer.len());
     let placed = outer.into_iter().zip(outer_areas).chain(inner.into_iter().zip(inner_areas));
-    placed.map(|(client, area)| Client::of(sources, client, area)).collect()
+    let card = |(client, area): (&ClientCard, Rect)| {
+        let shared_by = if overflow.as_ref() == Some(client) { folded.clone() } else { Vec::new() };
+        Client { shared_by, ..Client::of(sources, client, area) }
+    };
+    placed.map(card).collect()
 }
 
 /// The `count` most recently used clients, in their original order.
@@ -94,6 +107,7 @@ impl Client {
         let title = sources.render(&clients::title(sources, client));
         Client {
             id: client.name.clone(),
+            shared_by: Vec::new(),
             area: Rect { bottom: area.top + metrics.height(rows.len()), ..area },
             is_outside: client.is_outside,
             description: description::of_client(sources, &title, &note[0], &all),
@@ -102,6 +116,11 @@ impl Client {
             note,
             rows,
         }
+    }
+
+    /// Whether messages for the card `name` are drawn to this card.
+    pub fn stands_for(&self, name: &str) -> bool {
+        self.id == name || self.shared_by.iter().any(|shared| shared == name)
     }
 
     pub fn draw(&self, metrics: Metrics, measure: &dyn TextMeasure) -> Element {

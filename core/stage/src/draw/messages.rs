@@ -30,7 +30,7 @@ pub fn visible_messages(scene: &Scene, layers: Layers) -> Vec<Message> {
 pub fn route(layout: &Layout, clients: &[Client], from: &Party, to: &Party) -> Option<Route> {
     let node = |port: &u16| layout.spots.get(port).copied();
     let to_node = |name: &String, port: &u16, is_reply: bool| {
-        let client = clients.iter().find(|client| client.id == *name)?;
+        let client = clients.iter().find(|client| client.stands_for(name))?;
         Some(match layout.network.filter(|_| client.is_outside) {
             Some(frame) => routes::to_port(layout, frame, client.area, node(port)?, is_reply),
             None => routes::to_node(layout, client.area, node(port)?, is_reply),

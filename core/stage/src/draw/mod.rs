@@ -5,6 +5,7 @@
 
 mod bar;
 mod client_card;
+mod client_overflow;
 mod links;
 mod messages;
 mod moves;

@@ -3,7 +3,7 @@
 use hashslot_base::{Layer, Layers};
 use hashslot_lesson::format::{Block, Lesson, Stage as LessonStage};
 use hashslot_sim::step::{AddressStep, ClientPlace, Line, Step};
-use hashslot_view::scene::{ClientRole, DETAILED_NODES_MAX, Scene};
+use hashslot_view::scene::{ClientCard, ClientRole, DETAILED_NODES_MAX, Scene};
 
 use super::{Columns, Layout, zones};
 use crate::Snapshot;
@@ -87,7 +87,10 @@ impl LayoutPlan {
         layers: Layers,
     ) -> LayoutPlan {
         let Snapshot { stage, scene, .. } = *snapshot;
-        let has_state = |role| !matches!(role, ClientRole::Prompt | ClientRole::Outside);
+        let has_state = |client: &ClientCard| {
+            client.report.is_some()
+                || !matches!(client.role, ClientRole::Prompt | ClientRole::Outside)
+        };
         let shards = Columns::of(snapshot, founding);
         let zones = layers.has(Layer::Machines).then(|| zones::columns(&shards, scene)).flatten();
         let has_network = (needs.has_outer_network || has_outer_network(scene))
@@ -101,8 +104,7 @@ impl LayoutPlan {
             // Published ports replace the slot bar, except in a sandbox, where users drag slots.
             has_bar: !stage.ring.is_empty() && (!has_network || snapshot.is_sandbox),
             has_clients: layers.has(Layer::Clients),
-            has_client_rows: needs.has_client_rows
-                || scene.clients.iter().any(|client| has_state(client.role)),
+            has_client_rows: needs.has_client_rows || scene.clients.iter().any(has_state),
         };
         LayoutPlan { columns: zones.unwrap_or(shards), options }
     }

@@ -4,7 +4,7 @@ use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::ProcessStatus;
 use hashslot_view::scene::{ClientCard, ClientRole, LocalCopy, NodeScene};
 
-use super::{Kind, Row, Tone, addresses, keys, slot_map, time, verbatim};
+use super::{Kind, Row, Tone, addresses, keys, real_clients, slot_map, time, verbatim};
 use crate::Sources;
 
 /// The rows of a node about its password, its users, its limit of clients and its address.
@@ -22,7 +22,7 @@ pub fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
 /// The title of a client's card.
 pub fn title(sources: &Sources, client: &ClientCard) -> Message {
     match client.role {
-        ClientRole::Outside => message!("your clients"),
+        ClientRole::Outside => client.label(),
         _ => sources
             .staging
             .name_of(&client.name)
@@ -38,11 +38,8 @@ pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
         .as_ref()
         .or(node.as_ref().filter(|_| is_cut_off(sources, client)));
     if client.role == ClientRole::Outside {
-        let count = sources.connections.unwrap_or_default();
-        return Some([
-            plural!(count, "{count} connection", "{count} connections"),
-            verbatim(count),
-        ]);
+        let count = client.real().map(|report| report.connections).or(sources.connections);
+        return Some(real_clients::note(count.unwrap_or_default()));
     }
     Some(match (unreachable, &node) {
         _ if !client.map.is_empty() => slot_map::note(client),
@@ -63,12 +60,17 @@ pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
 
 /// The rows of a client's card.
 pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
-    let mut rows = Vec::new();
+    let mut rows = client.real().map_or_else(Vec::new, real_clients::rows);
     if let ClientRole::Workload { acknowledged, lost } = client.role {
         let confirmed = Row::pair(2, message!("writes confirmed"), verbatim(acknowledged));
         rows.push(confirmed.or(message!("writes")));
-        rows.extend((lost > 0).then(|| {
-            Row::tag(1, Tone::Bad, plural!(lost, "{count} write lost", "{count} writes lost"))
+        rows.extend(real_clients::lost(lost));
+        // Refusals would give away the answer to a prediction.
+        let report = client.report.as_ref().filter(|_| sources.cover.is_none());
+        let refused = report.map(|report| report.refused()).filter(|&count| count > 0);
+        rows.extend(refused.map(|count| {
+            let row = Row::pair(3, message!("requests refused"), verbatim(count));
+            row.or(message!("refused")).toned(Tone::Warn)
         }));
     }
     if let Some((command, waited)) = &client.waits_for {

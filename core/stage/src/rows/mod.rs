@@ -14,6 +14,7 @@ mod machines;
 mod memory;
 mod moves;
 mod opinions;
+mod real_clients;
 mod real_node;
 mod replication;
 mod requests;

@@ -1,6 +1,31 @@
-//! Public methods kept only for compatibility with earlier releases.
+//! Public functions kept only for compatibility with earlier releases.
 
-use crate::Milestone;
+use hashslot_base::{ActorId, Time};
+use hashslot_sim::trace::Trace;
+
+use crate::{Flight, Milestone, Names, Redirected, Traffic, flights_of, redirects_of};
+
+/// Returns the messages that arrived or were lost in `(after, until]`, filtered by `traffic`.
+/// `outside` is the actor that represents external clients.
+pub fn flights(
+    trace: &Trace,
+    names: &Names,
+    (origin, outside): (Time, Option<ActorId>),
+    (after, until): (Time, Time),
+    traffic: Traffic,
+) -> Vec<Flight> {
+    flights_of((trace, None), names, (origin, outside), (after, until), traffic)
+}
+
+/// Returns the last redirects of external clients before trace position `until`, oldest first.
+pub fn redirects(
+    trace: &Trace,
+    names: &Names,
+    (outside, origin): (ActorId, Time),
+    until: usize,
+) -> Vec<Redirected> {
+    redirects_of((trace, None), names, (outside, origin), until)
+}
 
 #[doc(hidden)]
 impl Milestone {

@@ -1,30 +1,29 @@
 //! Tracks the outcome of writes made by the user's own clients.
 //!
-//! An `OK` only says that one node had the write; this view shows which nodes have it now. The
-//! expected value is derived from the command and its reply, and compared with the current
-//! keyspaces. An overwritten write counts as lost if it never reached the master that acknowledged
-//! the later write. Only the reply is reported for commands whose effect depends on the previous
-//! value (such as APPEND), for values that expire, and for keys that a workload also writes.
+//! The record of requests decides whether a write is lost. This view adds which nodes have the
+//! write now: it derives the expected value from the command and its reply, and compares that with
+//! the keyspaces. It cannot do so for commands whose effect depends on the previous value (such as
+//! APPEND), for values that expire, and for keys that a workload also writes.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hashslot_base::{ActorId, SimDuration, Time, quote_arg, slot_of_key};
 use hashslot_message::{Message, binary_fields, message};
-use hashslot_node::Fact;
 use hashslot_sim::World;
 use hashslot_sim::checker::slot_owner_candidates::NodeClaims;
 use hashslot_sim::client::{ClientNote, Recovery};
-use hashslot_sim::event::{Event, EventKind, Lifecycle};
+use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::requests::{KeyName, Loss};
 use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
 use hashslot_store::{Keyspace, Reply, find_data_command};
 use serde::{Deserialize, Serialize};
 
+use super::Actor;
 use super::names::Names;
 use super::slot_map::owner_in;
 use super::stage::{ProcessStatus, RoleOnStage, Stage};
-use super::{Actor, lineage};
 
 /// A write made by one of the user's own clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,11 +67,9 @@ pub enum WriteStatus {
     /// Acknowledged by node `by`, then overwritten by a later acknowledged write.
     Replaced { by: u16 },
     /// The write survives on the slot's `owner` and on the running nodes in `copies` (all ports).
-    /// If only a migration target or a replica has the write, `owner` is that possible future
-    /// owner.
+    /// If only a migration target has the write, `owner` is that target.
     Kept { owner: u16, copies: Vec<u16> },
-    /// Acknowledged by node `by`, but held by neither the slot's owner nor any node that may become
-    /// its owner.
+    /// Acknowledged by node `by`, but not in the history that survived.
     Lost { by: u16, owner: Option<u16>, copies: Vec<u16> },
 }
 
@@ -92,11 +89,11 @@ struct SentWrite {
 enum ReplyState {
     Pending,
     Lost,
-    /// The node at port `by` replied. `position` is the trace position of the reply's arrival.
+    /// The node at port `by` replied. The reply arrived at the time `at`.
     Received {
         by: u16,
         reply: Reply,
-        position: usize,
+        at: Time,
     },
 }
 
@@ -115,12 +112,7 @@ pub fn own_writes(world: &World, trace: &Trace, stage: &Stage, until: usize) -> 
         key: quote_arg(&write.key),
         actor: names.typed(write.client),
         refusal: refusal(write),
-        fate: write_status(
-            (world, trace),
-            stage,
-            &sent[index..],
-            newest.get(&write.key) == Some(&index),
-        ),
+        fate: write_status(world, stage, &sent[index..], newest.get(&write.key) == Some(&index)),
     };
     sent.iter().enumerate().skip(first).map(told).collect()
 }
@@ -148,8 +140,7 @@ pub(super) fn lost_writes(
         let ReplyState::Received { reply, .. } = &write.reply_state else { return None };
         let bytes = expected_value(write, reply)??;
         let is_newest = newest.get(&write.key) == Some(&index);
-        let WriteStatus::Lost { by, .. } =
-            write_status((world, trace), stage, &sent[index..], is_newest)
+        let WriteStatus::Lost { by, .. } = write_status(world, stage, &sent[index..], is_newest)
         else {
             return None;
         };
@@ -203,7 +194,7 @@ fn sent_writes(
             ClientNote::Answered { node, reply, .. } => {
                 if let Some(index) = open.remove(&client) {
                     let (by, reply) = (world.directory().port_at(*node, event.at), reply.clone());
-                    writes[index].reply_state = ReplyState::Received { by, reply, position };
+                    writes[index].reply_state = ReplyState::Received { by, reply, at: event.at };
                 }
             }
             ClientNote::Failed { then: Recovery::GivesUp, .. } => {
@@ -261,16 +252,16 @@ fn has_get(write: &SentWrite) -> bool {
 
 /// Returns the status of the first of `writes`; the rest are later writes.
 fn write_status(
-    (world, trace): (&World, &Trace),
+    world: &World,
     stage: &Stage,
     writes: &[SentWrite],
     is_newest: bool,
 ) -> WriteStatus {
     let write = &writes[0];
-    let (by, reply) = match &write.reply_state {
+    let (by, reply, at) = match &write.reply_state {
         ReplyState::Pending => return WriteStatus::Open,
         ReplyState::Lost => return WriteStatus::Unanswered,
-        ReplyState::Received { by, reply, .. } => (*by, reply),
+        ReplyState::Received { by, reply, at } => (*by, reply, *at),
     };
     if is_rejection(write, reply) {
         return WriteStatus::Refused(match reply {
@@ -278,50 +269,69 @@ fn write_status(
             _ => "nothing was changed".to_owned(),
         });
     }
-    if !is_newest {
-        return match missed_by_successor(world, trace, writes) {
-            Some(successor) => WriteStatus::Lost { by, owner: Some(successor), copies: Vec::new() },
-            None => WriteStatus::Replaced { by },
-        };
-    }
+    let owner = match stage.ring.is_empty() {
+        true => Some(master_of(stage, by)),
+        false => owner_in(&stage.ring, slot_of_key(&write.key)),
+    };
     let is_shared = world.workload().is_some() && write.key.starts_with(b"key:");
     // The value cannot be verified if an unanswered write may have changed the same key.
     let is_unsure = |later: &SentWrite| {
         later.key == write.key && !matches!(later.reply_state, ReplyState::Received { .. })
     };
-    let expected =
-        expected_value(write, reply).filter(|_| !is_shared && !writes.iter().any(is_unsure));
-    let Some(expected) = expected else { return WriteStatus::Acknowledged { by } };
-    let owner = match stage.ring.is_empty() {
-        true => Some(master_of(stage, by)),
-        false => owner_in(&stage.ring, slot_of_key(&write.key)),
-    };
+    let expected = expected_value(write, reply)
+        .filter(|_| is_newest && !is_shared && !writes.iter().any(is_unsure));
+    let mut copies = (expected.as_ref())
+        .map_or_else(Vec::new, |value| holders(world, stage, owner, &write.key, value.as_ref()));
+    if let Some(loss) = loss_of(world, write, by, at) {
+        let survivor = loss.survivor.map(Port::number);
+        let owner = if stage.ring.is_empty() { survivor } else { owner };
+        copies.retain(|&port| Some(port) != owner);
+        return WriteStatus::Lost { by, owner, copies };
+    }
+    let heir = || candidate_owner(world, write, expected.as_ref()?.as_ref()?);
+    match owner.filter(|owner| copies.contains(owner)).or_else(heir) {
+        Some(owner) => {
+            copies.retain(|&port| port != owner);
+            WriteStatus::Kept { owner, copies }
+        }
+        None if is_newest => WriteStatus::Acknowledged { by },
+        None => WriteStatus::Replaced { by },
+    }
+}
+
+/// Returns the recorded loss that includes `write`, which node `by` acknowledged at the time `at`.
+fn loss_of<'a>(world: &'a World, write: &SentWrite, by: u16, at: Time) -> Option<&'a Loss> {
+    let client = world.requests().of_actor(write.client)?.id;
+    let is_argument = |key: KeyName| write.args[1..].iter().any(|arg| KeyName::new(arg) == key);
+    world.requests().losses().find(|loss| {
+        let mut earlier = loss.examples.iter().filter(|lost| lost.acknowledged_at <= at);
+        (loss.client, loss.node.number()) == (client, by)
+            && (loss.first_acknowledged..=loss.last_acknowledged).contains(&at)
+            && (earlier.clone().count() >= Loss::EXAMPLES_MAX
+                || earlier.any(|lost| lost.key.is_none_or(is_argument)))
+    })
+}
+
+/// Returns the sorted ports of `owner` and its running replicas, where `key` is as `expected`.
+fn holders(
+    world: &World,
+    stage: &Stage,
+    owner: Option<u16>,
+    key: &[u8],
+    expected: Option<&Bytes>,
+) -> Vec<u16> {
     let is_running = |port: u16| {
         let mut nodes = stage.nodes.iter();
         nodes.any(|node| node.port == port && node.truth != ProcessStatus::Gone)
     };
-    let has_it = |keyspace: &Keyspace| value(keyspace, &write.key) == expected.as_ref();
     let mut holders: Vec<u16> = world
         .servers()
-        .map(|(_, port, server)| (port.number(), server.node.keyspace()))
-        .filter(|&(port, keyspace)| is_in_shard(world, port, owner) && has_it(keyspace))
-        .map(|(port, _)| port)
-        .filter(|&port| is_running(port) || Some(port) == owner)
+        .filter(|(.., server)| value(server.node.keyspace(), key) == expected)
+        .map(|(_, port, _)| port.number())
+        .filter(|&port| Some(port) == owner || is_in_shard(world, port, owner) && is_running(port))
         .collect();
     holders.sort();
-    let (own, copies): (Vec<u16>, Vec<u16>) =
-        holders.into_iter().partition(|&port| Some(port) == owner);
-    let is_explained = || is_explained(world, trace, write, by);
-    let heir =
-        || candidate_owner(world, write, expected.as_ref()?, owner == Some(by) && !is_explained());
-    match own.first().copied().or_else(heir) {
-        Some(keeper) => {
-            let copies = copies.into_iter().filter(|&port| port != keeper).collect();
-            WriteStatus::Kept { owner: keeper, copies }
-        }
-        None if is_explained() => WriteStatus::Acknowledged { by },
-        None => WriteStatus::Lost { by, owner, copies },
-    }
+    holders
 }
 
 /// Returns the master of the node at `port`, or `port` itself if it has none. For standalone
@@ -333,66 +343,13 @@ fn master_of(stage: &Stage, port: u16) -> u16 {
     }
 }
 
-/// Whether a changed or missing value need not mean a lost write: the acknowledging node `by` has
-/// evicted keys, or has kept running with the same role and slot since `write`.
-fn is_explained(world: &World, trace: &Trace, write: &SentWrite, by: u16) -> bool {
-    let actor = Port::new(by).and_then(|port| world.find(port));
-    let Some((actor, server)) = actor.and_then(|actor| Some((actor, world.server(actor)?))) else {
-        return false;
-    };
-    let is_disruption = |event: &Event| match &event.kind {
-        _ if event.id.owner != actor => false,
-        EventKind::Life(life) => !matches!(life, Lifecycle::Paused | Lifecycle::Resumed),
-        EventKind::Fact(fact) => matches!(
-            **fact,
-            Fact::BecameReplica { .. } | Fact::Reassigned { .. } | Fact::KeysDropped { .. }
-        ),
-        _ => false,
-    };
-    let since = trace.from(write.position).take_while(|event| event.at <= world.now());
-    let is_owner = server.node.is_master() && !is_outdated(world, by, &write.key);
-    server.node.gauges().evicted_keys > 0 || is_owner && !since.into_iter().any(is_disruption)
-}
-
-/// Whether a master other than `port` claims the key's slot with a greater config epoch.
-fn is_outdated(world: &World, port: u16, key: &[u8]) -> bool {
-    let claims =
-        world.servers().filter(|(.., server)| server.node.own_slots().contains(slot_of_key(key)));
-    claims
-        .max_by_key(|(.., server)| server.node.config_epoch())
-        .is_some_and(|owner| owner.1.number() != port)
-}
-
-/// Returns the port of the master that acknowledged the key's next write, if that master never
-/// received `writes[0]`.
-fn missed_by_successor(world: &World, trace: &Trace, writes: &[SentWrite]) -> Option<u16> {
-    let (write, later) = writes.split_first()?;
-    let ReplyState::Received { by, position, .. } = write.reply_state else { return None };
-    let next = later.iter().find(|next| next.key == write.key && acknowledged(next).is_some())?;
-    let successor = acknowledged(next).filter(|&port| port != by)?;
-    let actor = |port| world.find(Port::new(port)?);
-    lineage::missed(trace, position..next.position, actor(by)?, actor(successor)?)
-        .then_some(successor)
-}
-
-/// Returns a node that has the `expected` value and may become the slot's owner. A replica counts
-/// only if its master acknowledged the write and lost it; otherwise it may be the demoted old
-/// master, about to discard its copy.
-fn candidate_owner(
-    world: &World,
-    write: &SentWrite,
-    expected: &Bytes,
-    is_own_loss: bool,
-) -> Option<u16> {
+/// Returns a master that has the `expected` value and may become the slot's owner.
+fn candidate_owner(world: &World, write: &SentWrite, expected: &Bytes) -> Option<u16> {
     let (members, slot) = (world.claims(), slot_of_key(&write.key));
     let has_it = |member: &&NodeClaims| value(member.keyspace, &write.key) == Some(expected);
-    let may_count = |member: &&NodeClaims| member.is_master || is_own_loss;
-    let holders = members.0.iter().filter(may_count).filter(has_it);
-    let heirs = holders.filter(|member| members.is_candidate(member, slot));
-    heirs
-        .max_by_key(|member| member.is_master)
-        .and_then(|heir| world.network().paths().host(heir.actor).node)
-        .map(Port::number)
+    let mut holders = members.0.iter().filter(has_it);
+    let heir = holders.find(|member| member.is_master && members.is_candidate(member, slot))?;
+    world.network().paths().host(heir.actor).node.map(Port::number)
 }
 
 /// Whether the node at `port` is `owner` or one of its replicas. Other nodes should not have the

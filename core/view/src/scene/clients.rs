@@ -15,6 +15,7 @@ use super::history::{Outcome, SentCommand};
 use super::messages::command_text;
 use super::slot_cache::{self, MapEntry};
 use super::{Context, Subject};
+use crate::clients::{self, ClientReport};
 use crate::preview::ValueSummary;
 use crate::{SlotArc, owner_in};
 
@@ -22,7 +23,7 @@ use crate::{SlotArc, owner_in};
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(remote = "Self")]
 pub struct ClientCard {
-    /// The client's display name.
+    /// The name by which messages refer to the card; see [`ClientCard::label`] for its title.
     pub name: String,
     /// The kind of client.
     pub role: ClientRole,
@@ -61,9 +62,13 @@ pub struct ClientCard {
     pub stale_slots: Vec<SlotRange>,
     /// The entry of `map` that the client has used last.
     pub map_entry: Option<MapEntry>,
+    /// The outcomes of the requests of the workload or of a real client.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub report: Option<ClientReport>,
 }
 
-binary_fields!(ClientCard: unreachable_target);
+binary_fields!(ClientCard: unreachable_target, report);
 
 /// The kind of client that a card represents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +81,7 @@ pub enum ClientRole {
     Named,
     /// The workload generator, with its counts of acknowledged and lost writes.
     Workload { acknowledged: u64, lost: u64 },
-    /// The real clients that connect over TCP to `hashslot serve`.
+    /// A real client of `hashslot serve`; or all of them, until one has a name or a request.
     Outside,
 }
 
@@ -203,11 +208,21 @@ pub(super) fn of(context: &Context) -> Vec<ClientCard> {
         let name = world.name(actor).to_owned();
         ClientCard { name, role, last_call: context.history.until, ..ClientCard::default() }
     };
-    cards.extend(world.workload().map(|(actor, workload)| {
-        let (acknowledged, lost) = (workload.ledger().count(), world.hazards().lost().count());
-        other(actor, ClientRole::Workload { acknowledged, lost: lost as u64 })
+    cards.extend(world.workload().map(|(actor, _)| {
+        let report = world.requests().of_actor(actor).map(ClientReport::of);
+        let (acknowledged, lost) =
+            report.as_ref().map_or((0, 0), |report| (report.acknowledged, report.lost));
+        ClientCard { report, ..other(actor, ClientRole::Workload { acknowledged, lost }) }
     }));
-    cards.extend(world.external_actor().map(|actor| other(actor, ClientRole::Outside)));
+    if let Some(shared) = world.external_actor().map(|actor| other(actor, ClientRole::Outside)) {
+        let reports = clients::reports(world);
+        cards.extend(reports.is_empty().then(|| shared.clone()));
+        cards.extend(reports.into_iter().map(|report| ClientCard {
+            name: clients::card_name(report.id),
+            report: Some(report),
+            ..shared.clone()
+        }));
+    }
     cards
 }
 
@@ -273,10 +288,17 @@ impl ClientCard {
     pub fn label(&self) -> Message {
         match self.role {
             ClientRole::Prompt => message!("client"),
-            ClientRole::Named | ClientRole::Workload { .. } | ClientRole::Outside => {
-                Message::verbatim(&self.name)
+            ClientRole::Outside => {
+                self.real().map_or_else(|| message!("your clients"), |report| report.name.clone())
             }
+            ClientRole::Named | ClientRole::Workload { .. } => Message::verbatim(&self.name),
         }
+    }
+
+    /// The report of a real client.
+    #[doc(hidden)]
+    pub fn real(&self) -> Option<&ClientReport> {
+        self.report.as_ref().filter(|_| self.role == ClientRole::Outside)
     }
 
     /// Applies a command to the per-connection state that the server keeps.

@@ -1,6 +1,7 @@
 //! Tests of the lab's request/response protocol, without a browser.
 
 mod authoring;
+mod clients;
 mod event_filter;
 mod faults;
 mod goals;

@@ -1,4 +1,4 @@
-//! The Data tab: acknowledged and lost writes, the nodes that hold each key, and replica lag.
+//! The Data tab: the outcomes of requests, the nodes that hold each key, and replica lag.
 
 use std::rc::Rc;
 
@@ -7,9 +7,11 @@ use hashslot_core::view::{
     WriteStatus, Writes,
 };
 use hashslot_message::{Arg, Message};
+use hashslot_view::clients::Episode;
 use yew::prelude::*;
 
 use super::moment;
+use crate::components::client_reports::client_reports;
 use crate::components::format_time;
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
@@ -29,8 +31,9 @@ pub fn WritesTab(props: &Props) -> Html {
     };
     html! {
         <div class="writes">
+            { requests(&props.shown, &writes.episodes, &client) }
             { own_writes(writes, &client) }
-            { workload(writes, &client) }
+            { lost_keys(writes, &client) }
             { streams(&writes.streams) }
             { keys(writes) }
         </div>
@@ -145,9 +148,35 @@ fn list(ports: &[u16]) -> String {
     locale::series(ports.iter().map(|&port| locale::current().node(port)))
 }
 
-/// Renders the workload's count of acknowledged writes and lists the lost ones.
-fn workload(writes: &Writes, client: &LabClient) -> Html {
-    if !writes.is_loaded {
+/// Renders what the workload and the real clients saw, and their outages and losses, newest first.
+fn requests(shown: &ViewState, episodes: &[Episode], client: &LabClient) -> Html {
+    let reports: Vec<_> = shown.scene.clients.iter().flat_map(|card| &card.report).collect();
+    let row = |episode: &Episode| {
+        let (elapsed, client) = (episode.elapsed, client.clone());
+        let on_click = move |_: MouseEvent| client.look(RequestKind::Seek { elapsed });
+        html! {
+            <li class={classes!(episode.is_loss.then_some("lost"))}>
+                <button type="button" class="told" onclick={on_click}>
+                    <time>{ format_time(elapsed) }</time>
+                    <span>{ render(&episode.text) }</span>
+                </button>
+            </li>
+        }
+    };
+    html! {
+        if !reports.is_empty() {
+            <section>
+                <h3>{ t!("What the clients saw") }</h3>
+                { client_reports(reports) }
+                <ol class="rows episodes">{ for episodes.iter().rev().map(row) }</ol>
+            </section>
+        }
+    }
+}
+
+/// Lists the keys of the workload that lost their newest value.
+fn lost_keys(writes: &Writes, client: &LabClient) -> Html {
+    if writes.lost.is_empty() {
         return Html::default();
     }
     let row = |entry: &EventDescription| {
@@ -163,23 +192,9 @@ fn workload(writes: &Writes, client: &LabClient) -> Html {
             </li>
         }
     };
-    let summary = match writes.lost.len() {
-        0 => tn!(
-            writes.acknowledged,
-            "{count} write acknowledged, none lost.",
-            "{count} writes acknowledged, none lost.",
-        ),
-        lost => tn!(
-            writes.acknowledged,
-            "{count} write acknowledged, {lost} lost.",
-            "{count} writes acknowledged, {lost} lost.",
-            lost,
-        ),
-    };
     html! {
         <section>
-            <h3>{ t!("The workload") }</h3>
-            <p>{ summary }</p>
+            <h3>{ t!("Keys that lost their newest value") }</h3>
             <ol class="rows">{ for writes.lost.iter().rev().map(row) }</ol>
         </section>
     }

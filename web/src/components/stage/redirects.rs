@@ -15,11 +15,11 @@ pub fn add_recent(messages: &mut Vec<Message>, shown: &ViewState, redirects: &[R
     let is_fresh = |redirect: &&Redirected| {
         shown.elapsed.micros().saturating_sub(redirect.elapsed.micros()) < age_max
     };
-    let outside = shown.scene.clients.last().map(|card| card.name.clone()).unwrap_or_default();
     for redirect in redirects.iter().filter(is_fresh) {
+        let Some(card) = &redirect.card else { continue };
         let from = redirect.by.as_ref().and_then(|by| by.parse().ok()).map(Party::Node);
         if let Some(from) = from.filter(|from| messages.iter().all(|known| known.from != *from)) {
-            let ends = (from, Party::Client(outside.clone()));
+            let ends = (from, Party::Client(card.clone()));
             let label = hashslot_message::Message::verbatim(&redirect.text);
             messages.push(Message::new(redirect.position, ends, MessageKind::Redirect, label));
         }

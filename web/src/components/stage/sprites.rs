@@ -42,9 +42,9 @@ impl Sprite {
 pub fn sprites(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
     let passed = shown.passed.unwrap_or(SimDuration::ZERO).micros().max(1);
     let begin = shown.elapsed.micros().saturating_sub(passed);
-    let party =
-        |name: &str| name.parse().map_or_else(|_| Party::Client(name.to_owned()), Party::Node);
     let sprite = |flight: &Flight| {
+        let client = |name: &str| Party::Client(flight.card.as_deref().unwrap_or(name).to_owned());
+        let party = |name: &str| name.parse().map_or_else(|_| client(name), Party::Node);
         let (from, to) = (party(&flight.from), party(&flight.to));
         let viewer = shown.stage.seen_by.map(Party::Node);
         viewer.is_none_or(|viewer| viewer == from || viewer == to).then_some(())?;

@@ -1,0 +1,179 @@
+//! The wording of a real client's mistakes: evidence, advice, and the page that explains each.
+
+use hashslot_base::{SimDuration, Time};
+use hashslot_message::{Message, message, plural};
+use hashslot_sim::requests::{Mistake, MistakeKind, Request};
+use serde::{Deserialize, Serialize};
+
+/// A mistake of a real client, described for its author.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Finding {
+    /// The stable name of the mistake: [`MistakeKind::name`].
+    pub kind: String,
+    /// Whether the nodes' traffic proves the mistake. Otherwise its texts say "probably".
+    pub is_certain: bool,
+    /// The number of occurrences.
+    pub count: u64,
+    /// The time of the first occurrence, since the cluster was formed.
+    pub elapsed: SimDuration,
+    /// A label of a few words.
+    pub title: Message,
+    /// What the client does, and the first request that showed it.
+    pub evidence: Message,
+    /// What to change.
+    pub advice: Message,
+    /// The path of the English page that explains it, relative to the root of the site.
+    pub answer: String,
+}
+
+impl Finding {
+    /// Describes `mistake`. `origin` is the time at which the cluster was formed.
+    pub fn of(mistake: &Mistake, origin: Time) -> Finding {
+        let Mistake { kind, count, .. } = *mistake;
+        let repeated = (count > 1)
+            .then(|| plural!(count, "This happened {count} time.", "This happened {count} times."));
+        Finding {
+            kind: kind.name().to_owned(),
+            is_certain: kind.is_certain(),
+            count,
+            elapsed: mistake.first_at.since(origin),
+            title: title(kind),
+            evidence: example(mistake).into_iter().chain(repeated).fold(claim(kind), Message::then),
+            advice: advice(kind),
+            answer: answer(kind).to_owned(),
+        }
+    }
+
+    /// The evidence, followed by the advice.
+    pub fn message(&self) -> Message {
+        self.evidence.clone().then(self.advice.clone())
+    }
+}
+
+fn title(kind: MistakeKind) -> Message {
+    match kind {
+        MistakeKind::NoSlotMap => message!("no slot map"),
+        MistakeKind::NoAsking => message!("no ASKING"),
+        MistakeKind::AskKeptInMap => message!("ASK kept in the map"),
+        MistakeKind::NoRefresh => message!("no refresh after a failover"),
+        MistakeKind::NoTimeout => message!("probably no timeout"),
+        MistakeKind::BlindRetry => message!("probably a blind retry"),
+        MistakeKind::CrossSlot => message!("keys in different slots"),
+    }
+}
+
+fn claim(kind: MistakeKind) -> Message {
+    match kind {
+        MistakeKind::NoSlotMap => message!("The client does not remember which node owns a slot."),
+        MistakeKind::NoAsking => message!("The client follows ASK without sending ASKING."),
+        MistakeKind::AskKeptInMap => message!("The client treats ASK like MOVED."),
+        MistakeKind::NoRefresh => {
+            message!("The client does not look for the new master after a failover.")
+        }
+        MistakeKind::NoTimeout => message!("The client probably has no timeout for replies."),
+        MistakeKind::BlindRetry => {
+            message!("The client probably repeats a write when it gets no reply.")
+        }
+        MistakeKind::CrossSlot => message!("The client puts keys of several slots in one request."),
+    }
+}
+
+/// Describes the first occurrence; `None` if the record lacks a part of it.
+fn example(mistake: &Mistake) -> Option<Message> {
+    let Mistake { node, other, waited, .. } = *mistake;
+    let request = mistake.request.as_ref().map(request_text);
+    Some(match mistake.kind {
+        MistakeKind::NoSlotMap => message!(
+            "It sent {request} to {node}, although MOVED had already named {owner}.",
+            request = request?,
+            node,
+            owner = other?,
+        ),
+        MistakeKind::NoAsking => message!(
+            "After ASK, it sent only {request} to {node}, which answered MOVED.",
+            request = request?,
+            node,
+        ),
+        MistakeKind::AskKeptInMap => message!(
+            "After an earlier ASK, it sent {request} directly to {node}, which did not own the \
+             slot yet.",
+            request = request?,
+            node,
+        ),
+        MistakeKind::NoRefresh if request.is_none() => message!(
+            "{duration} after {master} replaced {node}, the client had neither asked for the slot \
+             map nor used {master}.",
+            duration = waited?,
+            master = other?,
+            node,
+        ),
+        MistakeKind::NoRefresh => message!(
+            "{duration} after {master} took over, the client still sent {request} to {node}.",
+            request = request?,
+            duration = waited?,
+            master = other?,
+            node,
+        ),
+        MistakeKind::NoTimeout => {
+            message!("It waited {duration} for a reply from {node}.", duration = waited?, node)
+        }
+        MistakeKind::BlindRetry => message!(
+            "{request} ran, but its reply never arrived. Then the same write ran again on {node}.",
+            request = request?,
+            node,
+        ),
+        MistakeKind::CrossSlot => {
+            message!("{node} answered {request} with CROSSSLOT.", node, request = request?)
+        }
+    })
+}
+
+/// Formats the command and its first key; the record has no values.
+fn request_text(request: &Request) -> String {
+    let command = request.command.to_ascii_uppercase();
+    match request.key {
+        Some(key) => format!("{command} {key}"),
+        None => command,
+    }
+}
+
+fn advice(kind: MistakeKind) -> Message {
+    match kind {
+        MistakeKind::NoSlotMap => message!(
+            "Load the slot map with CLUSTER SLOTS, send each command to the owner of its slot, \
+             and update the map after MOVED."
+        ),
+        MistakeKind::NoAsking => {
+            message!("Send ASKING and then the command, both on the same connection.")
+        }
+        MistakeKind::AskKeptInMap => {
+            message!("Follow ASK for one command only. Change the slot map only after MOVED.")
+        }
+        MistakeKind::NoRefresh => message!(
+            "After a connection error or a timeout, ask another node for the slot map. With \
+             Sentinel, ask a Sentinel for the master."
+        ),
+        MistakeKind::NoTimeout => message!(
+            "Set a timeout of a few seconds. When it expires, close the connection and look for \
+             the master again."
+        ),
+        MistakeKind::BlindRetry => message!(
+            "A write without a reply may have run. Repeat it only if it can safely run twice. \
+             Otherwise, report the error to the caller."
+        ),
+        MistakeKind::CrossSlot => {
+            message!("Give the keys the same hash tag, or send one command for each slot.")
+        }
+    }
+}
+
+fn answer(kind: MistakeKind) -> &'static str {
+    match kind {
+        MistakeKind::NoSlotMap => "read/answers/how-a-client-routes.html",
+        MistakeKind::NoAsking | MistakeKind::AskKeptInMap => "read/answers/moved-or-ask.html",
+        MistakeKind::NoRefresh | MistakeKind::NoTimeout | MistakeKind::BlindRetry => {
+            "read/answers/client-after-failover.html"
+        }
+        MistakeKind::CrossSlot => "read/answers/hash-tags.html",
+    }
+}
