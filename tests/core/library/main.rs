@@ -4,6 +4,7 @@
 
 mod addresses;
 mod client_diagnosis;
+mod client_mistakes;
 mod diagnosis;
 mod docs;
 mod exploration;
