@@ -59,7 +59,7 @@ package: ## Write the packages to target/packages, and try each
 bench: app ## Measure speed and size, into target/bench.json
 	cargo run --release -p hashslot-tests --features tools --bin bench -- $(PARTS)
 
-clients: ## Watch client libraries in ten situations, and write the table of docs/test-clients.md
+clients: ## Take client libraries through the drill, and write the table of docs/test-clients.md
 	.ci/setup conformance
 	cargo run -p hashslot-tests --features tools --bin clients -- $(CLIENTS)
 

@@ -13,6 +13,7 @@ use crate::commands::clean::CleanArgs;
 use crate::commands::completion::CompletionArgs;
 use crate::commands::ctl::CtlArgs;
 use crate::commands::doctor::DoctorArgs;
+use crate::commands::drill::DrillArgs;
 use crate::commands::editor::EditorArgs;
 use crate::commands::events::EventsArgs;
 use crate::commands::explore::ExploreArgs;
@@ -44,8 +45,7 @@ Examples:
   hashslot serve --redis     simulate a cluster for real clients, on ports 7000 to 7005
   hashslot replay level-8    lose a write on real Redis
 
-Exit codes: 0 success, 1 failure (see standard error), 2 usage error or missing input.
-There are no colours if the output is not a terminal or NO_COLOR is set.";
+Exit codes: 0 success, 1 failure, 2 usage error or missing input. NO_COLOR turns colours off.";
 
 /// A flight simulator for Redis Cluster.
 #[derive(Debug, Parser)]
@@ -63,7 +63,7 @@ const GROUPS: [(&str, &[&str]); 5] = [
     ("Commands for teaching", &["new", "test", "site", "class", "variant", "results", "editor"]),
     (
         "Commands for your clients and clusters",
-        &["doctor", "ctl", "check", "capture", "replay", "export"],
+        &["doctor", "drill", "ctl", "check", "capture", "replay", "export"],
     ),
     ("Commands for experiments", &["explore", "events", "odds", "sweep"]),
     ("Commands for housekeeping", &["clean", "completion"]),
@@ -97,6 +97,8 @@ pub enum Command {
     Serve(ServeCommand),
     /// Inspect a running `hashslot serve --redis` and inject faults
     Ctl(CtlArgs),
+    /// Test your client against failovers and migrations, and name its mistakes
+    Drill(DrillArgs),
     /// Play a level or lesson in the terminal
     Run(RunArgs),
     /// Create a lesson from a template

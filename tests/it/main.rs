@@ -7,6 +7,8 @@ mod cli;
 #[cfg(unix)]
 mod conformance_parts;
 mod doctor;
+#[cfg(unix)]
+mod drill;
 mod exports;
 mod files;
 mod found_lessons;

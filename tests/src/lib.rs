@@ -13,6 +13,8 @@ pub mod client_matrix;
 #[cfg(unix)]
 pub mod compat;
 #[cfg(unix)]
+pub mod drill;
+#[cfg(unix)]
 pub mod fuzz;
 #[cfg(unix)]
 pub mod live;

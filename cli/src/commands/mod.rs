@@ -9,6 +9,7 @@ pub(crate) mod clean;
 pub(crate) mod completion;
 pub(crate) mod ctl;
 pub(crate) mod doctor;
+pub(crate) mod drill;
 pub(crate) mod editor;
 pub(crate) mod events;
 pub(crate) mod explore;
@@ -37,6 +38,7 @@ pub fn run(args: Args) -> Result<(), Failure> {
         None => serve::run(&args.serve),
         Some(Command::Serve(serve)) => serve::run_command(&serve),
         Some(Command::Ctl(ctl)) => ctl::run(&ctl),
+        Some(Command::Drill(drill)) => drill::run(&drill),
         Some(Command::Run(run)) => run::run(&run),
         Some(Command::New(new)) => new::run(&new),
         Some(Command::Editor(editor)) => editor::run(&editor),

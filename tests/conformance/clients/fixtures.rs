@@ -72,6 +72,15 @@ fn pytest_of(mut command: Command, folder: &PathBuf) -> Command {
 }
 
 #[test]
+fn the_example_of_the_drill_passes() {
+    let folder = example("py", "client.py");
+    let Some(python) = python() else { return };
+    let mut drill = Command::new(binary());
+    drill.args(["drill", "--only", "master-dies,tryagain", "--"]).arg(python.get_program());
+    assert_passes(drill.arg(folder.join("client.py")), "2 passed.");
+}
+
+#[test]
 fn a_test_in_python_kills_a_master() {
     let folder = example("python", "test_it.py");
     let Some(mut command) = pytest(&folder) else { return };

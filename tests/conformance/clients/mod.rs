@@ -4,6 +4,7 @@
 
 mod binds;
 mod doctor;
+mod drill;
 mod fixtures;
 mod libraries;
 mod promises;

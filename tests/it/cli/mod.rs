@@ -349,6 +349,7 @@ fn every_command_has_help_with_examples_and_exit_codes() {
         "capture",
         "check",
         "doctor",
+        "drill",
         "explore",
         "export",
         "events",

@@ -1,4 +1,4 @@
-//! `make clients`: see `hashslot_tests::steady`.
+//! `make clients`: see `hashslot_tests::client_matrix`.
 
 use std::{env, io};
 

@@ -4,15 +4,14 @@
 //! in milliseconds, and the error if there is one.
 
 use std::fs;
-use std::io::{self, BufRead, BufReader, Write};
-use std::process::{Child, Command, Stdio};
-use std::thread::{self, JoinHandle, sleep};
+use std::io::{self, Write};
+use std::process::Command;
+use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use redis::Commands;
 use redis::cluster::ClusterClient;
 
-use super::command;
 use crate::compat::program::{node, page, python};
 use crate::root;
 
@@ -23,96 +22,42 @@ const KEYS: u32 = 100;
 pub struct Client {
     /// The library's name and version, as its program reports them.
     pub name: String,
-    make: Box<dyn Fn() -> io::Result<Command>>,
-}
-
-/// The outcome of one write.
-pub struct WriteOutcome {
-    pub ended: Instant,
-    pub took: Duration,
-    pub error: Option<String>,
-}
-
-/// A running client program and the thread that collects its results.
-pub struct RunningClient {
-    child: Child,
-    calls: JoinHandle<Vec<WriteOutcome>>,
+    pub command: Command,
 }
 
 impl Client {
-    /// The installed clients, plus those in `further`, each given as `NAME=COMMAND`.
+    /// The installed clients, plus those in `further`, each given as `NAME=COMMAND`. A command is
+    /// split at whitespace, without quoting.
     pub fn all(further: &[String]) -> io::Result<Vec<Client>> {
-        let program = |command: Command, file: &'static str| {
-            let name = command.get_program().to_owned();
-            let vars: Vec<_> = command
-                .get_envs()
-                .filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned())))
-                .collect();
-            Box::new(move || {
-                let mut command = Command::new(&name);
-                command.envs(vars.iter().map(|(name, value)| (name, value))).arg(page(file));
-                Ok(command)
-            })
-        };
-        let mut found: Vec<Box<dyn Fn() -> io::Result<Command>>> = Vec::new();
-        found.extend(python().map(|one| program(one, "steady.py") as Box<_>));
-        found.extend(node().map(|one| program(one, "steady.mjs") as Box<_>));
-        let own = std::env::current_exe()?;
-        found.push(Box::new(move || {
-            let mut command = Command::new(&own);
-            command.arg("--write");
-            Ok(command)
-        }));
         let mut clients = Vec::new();
-        for make in found {
-            let output = make()?.arg("--version").output()?;
+        for (command, mut probe) in installed()?.into_iter().zip(installed()?) {
+            let output = probe.arg("--version").output()?;
             let name = String::from_utf8_lossy(&output.stdout).trim().to_owned();
-            clients.push(Client { name, make });
+            clients.push(Client { name, command });
         }
         for text in further {
-            let (name, words) = text
-                .split_once('=')
-                .ok_or_else(|| io::Error::other(format!("write NAME=COMMAND, not {text}")))?;
-            let words = words.to_owned();
-            clients.push(Client { name: name.to_owned(), make: Box::new(move || command(&words)) });
+            let malformed = || io::Error::other(format!("write NAME=COMMAND, not {text}"));
+            let (name, words) = text.split_once('=').ok_or_else(malformed)?;
+            let mut words = words.split_whitespace();
+            let mut command = Command::new(words.next().ok_or_else(malformed)?);
+            command.args(words);
+            clients.push(Client { name: name.to_owned(), command });
         }
         Ok(clients)
     }
-
-    pub fn start(&self, port: u16) -> io::Result<RunningClient> {
-        let mut command = (self.make)()?;
-        let mut child = command
-            .arg(port.to_string())
-            .env("PYTHONDONTWRITEBYTECODE", "1")
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .spawn()?;
-        let output = BufReader::new(child.stdout.take().expect("its output is piped"));
-        let lines = output.lines().map_while(Result::ok);
-        let calls =
-            thread::spawn(move || lines.filter_map(|line| WriteOutcome::read(&line)).collect());
-        Ok(RunningClient { child, calls })
-    }
 }
 
-impl WriteOutcome {
-    fn read(line: &str) -> Option<WriteOutcome> {
-        let mut words = line.splitn(3, ' ');
-        let is_error = words.next()? == "error";
-        let took = Duration::from_millis(words.next()?.parse().ok()?);
-        let error = is_error.then(|| words.next().unwrap_or("?").to_owned());
-        Some(WriteOutcome { ended: Instant::now(), took, error })
-    }
-}
-
-impl RunningClient {
-    /// Kills the client and returns the outcomes of its writes.
-    pub fn stop(mut self) -> Vec<WriteOutcome> {
-        // The process may have exited already.
-        let _ = self.child.kill();
-        let _ = self.child.wait();
-        self.calls.join().expect("a reader has no reason to fail")
-    }
+fn installed() -> io::Result<Vec<Command>> {
+    let programs = [
+        (python(), page("steady.py")),
+        (node(), page("steady.mjs")),
+        (Some(Command::new(std::env::current_exe()?)), "--write".into()),
+    ];
+    let commands = programs.into_iter().filter_map(|(mut command, argument)| {
+        command.as_mut()?.arg(argument);
+        command
+    });
+    Ok(commands.collect())
 }
 
 /// The client program for the `redis` crate. Prints the crate's version if `port` is `--version`.

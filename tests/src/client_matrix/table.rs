@@ -1,66 +1,45 @@
 //! Formats the clients' results as a Markdown table.
 
-use std::fs;
-use std::io;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::{fs, io};
 
-use super::client::WriteOutcome;
+use hashslot::plural::counted;
+
+use crate::drill::{Drill, Outcome};
 
 /// The markers around the table in the document.
 const BEGIN: &str = "<!-- table -->";
 const END: &str = "<!-- end of the table -->";
-/// A command that takes longer than this counts as delayed.
-const SLOW: Duration = Duration::from_millis(500);
-/// A client that fails within this time of the end has not recovered.
-const RECOVERY_MARGIN: Duration = Duration::from_secs(2);
 
-/// A scenario's title and the result of each client.
-pub struct Row {
-    title: &'static str,
-    cells: Vec<String>,
+fn cell(outcome: &Outcome, log: &str) -> String {
+    let mut parts = vec![match &outcome.problem {
+        Some(problem) if problem.kind == "waits" => return "hangs".to_owned(),
+        Some(problem) => problem.kind.replace('_', " "),
+        None => format!("{:.1} s", outcome.stayed_out_ms.unwrap_or(0) as f64 / 1_000.0),
+    }];
+    let errors = log.lines().filter(|line| line.starts_with("error")).count();
+    parts.extend((errors > 0).then(|| counted(errors, "error", "errors")));
+    parts.extend(outcome.findings.iter().map(|finding| finding.kind.replace('_', " ")));
+    parts.join(", ")
 }
 
-impl Row {
-    pub fn new(title: &'static str, begun: Instant, calls: &[Vec<WriteOutcome>]) -> Row {
-        let end = Instant::now();
-        Row { title, cells: calls.iter().map(|calls| cell(begun, end, calls)).collect() }
-    }
-}
-
-fn cell(begun: Instant, end: Instant, calls: &[WriteOutcome]) -> String {
-    let since = || calls.iter().filter(|call| call.ended >= begun);
-    let last = calls.iter().map(|call| call.ended).max();
-    if last.is_none_or(|last| end.duration_since(last) > RECOVERY_MARGIN) {
-        return "hangs".to_owned();
-    }
-    let errors = since().filter(|call| call.error.is_some()).count();
-    let troubled = since().filter(|call| call.error.is_some() || call.took > SLOW);
-    let Some(last) = troubled.map(|call| call.ended).max() else {
-        return "no effect".to_owned();
-    };
-    let time = match end.duration_since(last) < RECOVERY_MARGIN {
-        true => "does not recover".to_owned(),
-        false => format!("{:.1} s", last.duration_since(begun).as_secs_f64()),
-    };
-    match errors {
-        0 => format!("{time}, no error"),
-        1 => format!("{time}, 1 error"),
-        _ => format!("{time}, {errors} errors"),
-    }
-}
-
-/// Replaces the table in the document `page`.
-pub fn save(page: &Path, names: &[&str], rows: &[Row]) -> io::Result<()> {
+/// Replaces the table in the document `page`. Each column is a client's name and its drill.
+pub fn save(page: &Path, columns: &[(String, Drill)]) -> io::Result<()> {
     let text = fs::read_to_string(page)?;
     let parts = text.split_once(BEGIN).zip(text.split_once(END));
     let ((before, _), (_, after)) =
         parts.ok_or_else(|| io::Error::other(format!("{} has no table", page.display())))?;
-    let line = |title: &str, cells: &[&str]| format!("| {title} | {} |\n", cells.join(" | "));
-    let mut table = line("what happens", names);
+    let names: Vec<&str> = columns.iter().map(|(name, _)| name.as_str()).collect();
+    let mut table = format!("| situation | {} |\n", names.join(" | "));
     table += &format!("|{}\n", "---|".repeat(names.len() + 1));
-    for row in rows {
-        table += &line(row.title, &row.cells.iter().map(String::as_str).collect::<Vec<_>>());
+    let situations = columns.iter().take(1).flat_map(|(_, drill)| &drill.situations);
+    for (row, Outcome { name, title, .. }) in situations.enumerate() {
+        table += &format!("| `{name}`: {title} |");
+        for (_, drill) in columns {
+            let outcome = &drill.situations[row];
+            table += &format!(" {} |", cell(outcome, &drill.log(outcome)?));
+        }
+        table.push('\n');
     }
     fs::write(page, format!("{before}{BEGIN}\n\n{table}\n{END}{after}"))
 }

@@ -23,7 +23,7 @@ use crate::shape::Shape;
 use crate::{overwritten, profile};
 
 /// The packet delay between two processes on one machine.
-const LOOPBACK: Delay =
+pub(super) const LOOPBACK: Delay =
     Delay { latency: SimDuration::from_micros(50), jitter: SimDuration::from_micros(50) };
 const FIRST_PORT: u16 = 7000;
 const NODE_TIMEOUT: SimDuration = SimDuration::from_secs(5);

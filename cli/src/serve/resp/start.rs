@@ -4,20 +4,21 @@
 use std::io;
 use std::net::{IpAddr, TcpListener};
 use std::ops::Range;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use hashslot_core::base::{SimDuration, Time};
 use hashslot_core::sim::session::{Budget, Session};
 use hashslot_core::sim::step::{Line, Port};
-use hashslot_core::sim::{Setup, World};
+use hashslot_core::sim::{Level, Setup, World};
 
 use super::clock::Clock;
 use super::control::Control;
 use super::limits;
 use super::listeners::{ListenConfig, listen};
 use super::record::Record;
-use super::settings::RedisArgs;
+use super::settings::{LOOPBACK, RedisArgs};
 use super::thread::{self, ThreadInit};
 use crate::failure::Failure;
 
@@ -46,7 +47,7 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
     limits::raise_descriptors(usize::from(nodes));
     let listeners = match args.first_port() {
         Some(first) => open_all(bind, first, nodes)?,
-        None => open_free(bind, nodes)?,
+        None => open_free(bind, nodes, 0)?,
     };
     setup.first_port = listeners[0].0.number();
     let mut record = args.record.as_deref().map(Record::create).transpose()?;
@@ -59,13 +60,45 @@ pub fn start(args: &RedisArgs, bind: IpAddr) -> Result<Served, Failure> {
         record.begin(&session);
     }
     slow_down(args, &mut session);
-    let shown = setup.epoch + session.now().since(Time::ZERO);
-    let behind = wall_clock().since(shown);
+    let behind = behind_wall_clock(&session);
     // At speed 0, ignore the wall clock, so that the same steps give the same run.
     let ahead = if origin.is_some() && args.speed > 0 { behind } else { SimDuration::ZERO };
     let clock = Clock::new(Instant::now(), session.now() + ahead, args.speed);
     let listen_config = ListenConfig { bind, announced: args.announced_ip(), tls };
     let plan = ThreadInit { session, clock, record, place: listen_config, listeners };
+    spawn(plan, secret)
+}
+
+/// Starts a cluster in real time, and also reserves the next port for a node that is added later.
+/// Without `first_port`, each call tries other ports first, so that a client of an earlier cluster
+/// does not reach this one.
+pub fn start_with_spare_port(
+    setup: Setup,
+    bind: IpAddr,
+    first_port: Option<u16>,
+) -> Result<Served, Failure> {
+    static STARTED: AtomicUsize = AtomicUsize::new(0);
+    let ports = setup.nodes() + 1;
+    limits::raise_descriptors(usize::from(ports));
+    let listeners = match first_port {
+        Some(first) => open_all(bind, first, ports)?,
+        None => open_free(bind, ports, STARTED.fetch_add(1, Ordering::Relaxed))?,
+    };
+    let mut setup = Setup { first_port: listeners[0].0.number(), delay: LOOPBACK, ..setup };
+    set_clocks(&mut setup)?;
+    let session =
+        Session::try_with(setup, Level::Facts, Budget::default()).ok_or_else(does_not_form)?;
+    let clock = Clock::new(Instant::now(), session.now() + behind_wall_clock(&session), 100);
+    let place = ListenConfig { bind, announced: None, tls: None };
+    spawn(ThreadInit { session, clock, record: None, place, listeners }, None)
+}
+
+fn behind_wall_clock(session: &Session) -> SimDuration {
+    wall_clock().since(session.setup().epoch + session.now().since(Time::ZERO))
+}
+
+fn spawn(plan: ThreadInit, secret: Option<String>) -> Result<Served, Failure> {
+    let setup = plan.session.setup().clone();
     let (control, thread) = thread::start(plan)
         .map_err(|error| Failure::new(format!("the cluster cannot be served: {error}")))?;
     Ok(Served { control, thread, setup, secret })
@@ -133,9 +166,10 @@ fn open_all(bind: IpAddr, first: u16, nodes: u16) -> Result<Vec<(Port, TcpListen
 }
 
 /// Binds a listener for each node on the first free range of ports. Consecutive tests thus get the
-/// same ports and the same run, since the nodes' RNG streams depend on their ports.
-fn open_free(bind: IpAddr, nodes: u16) -> Result<Vec<(Port, TcpListener)>, Failure> {
-    let mut firsts = FREE_PORTS.step_by(usize::from(nodes));
+/// same ports and the same run, since the nodes' RNG streams depend on their ports. The first
+/// `skip` ranges are not tried.
+fn open_free(bind: IpAddr, nodes: u16, skip: usize) -> Result<Vec<(Port, TcpListener)>, Failure> {
+    let mut firsts = FREE_PORTS.step_by(usize::from(nodes)).skip(skip);
     loop {
         let opened = open_all(bind, firsts.next().unwrap_or(FREE_PORTS.end), nodes);
         if opened.is_ok() || firsts.len() == 0 {

@@ -1,0 +1,121 @@
+//! The reasons why a trial does not reach its end, and what the user can do about each.
+
+use std::fmt;
+use std::process::ExitStatus;
+
+use hashslot_core::{Port, SimDuration};
+
+use super::cluster::HOST;
+use super::report::Verdict;
+
+#[derive(Clone, Copy, Debug)]
+pub enum Problem {
+    NeverConnected {
+        seed: Port,
+        patience: SimDuration,
+    },
+    /// It connected, but sends no command with a key, or has stopped before the fault.
+    Idle {
+        patience: SimDuration,
+    },
+    /// It exited before the fault, or successfully.
+    Ended {
+        status: ExitStatus,
+        has_copies: bool,
+    },
+    Crashed(ExitStatus),
+    /// A healthy cluster refuses all its requests.
+    NeverServed,
+    IgnoresMoved {
+        owner: Port,
+    },
+    IgnoresAsk,
+    /// It has not recovered, and waits for a reply of this node.
+    Waits(Port),
+    /// It has not recovered, and waits for nothing.
+    StaysOut {
+        owner: Port,
+        patience: SimDuration,
+    },
+    /// Its commands cannot meet the situation. The text says which would.
+    NotReached(&'static str),
+}
+
+impl Problem {
+    /// The name in JSON, and the verdict.
+    pub fn classify(self) -> (&'static str, Verdict) {
+        match self {
+            Problem::NeverConnected { .. } => ("never_connected", Verdict::Error),
+            Problem::Idle { .. } => ("idle", Verdict::Error),
+            Problem::Ended { .. } => ("ended", Verdict::Error),
+            Problem::Crashed(_) => ("crashed", Verdict::Failed),
+            Problem::NeverServed => ("never_served", Verdict::Failed),
+            Problem::IgnoresMoved { .. } => ("ignores_moved", Verdict::Failed),
+            Problem::IgnoresAsk => ("ignores_ask", Verdict::Failed),
+            Problem::Waits(_) => ("waits", Verdict::Warning),
+            Problem::StaysOut { .. } => ("stays_out", Verdict::Failed),
+            Problem::NotReached(_) => ("not_reached", Verdict::Skipped),
+        }
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Problem::NeverConnected { seed, patience } => write!(
+                f,
+                "The program did not connect to {HOST}:{seed} within {patience}. Read the port \
+                 from HASHSLOT_PORT, or pass {{port}} as an argument. For a fixed port, use \
+                 --first-port. For a slow start, raise --patience."
+            ),
+            Problem::Idle { patience } => write!(
+                f,
+                "The program connected, but sent no command with a key for {patience}, although \
+                 the cluster was healthy. It hangs or has finished. Send commands in a loop, and \
+                 check that it reads each reply completely and no further."
+            ),
+            Problem::Ended { status, has_copies } => {
+                write!(
+                    f,
+                    "The program ended too early ({status}). It must connect to the port in \
+                     HASHSLOT_PORT, and send commands in a loop until it is stopped."
+                )?;
+                match *has_copies && !status.success() {
+                    true => f.write_str(" If it cannot run twice at once, use --jobs 1."),
+                    false => Ok(()),
+                }
+            }
+            Problem::Crashed(status) => write!(
+                f,
+                "The program crashed ({status}). Catch connection errors, timeouts and error \
+                 replies, wait a moment, and continue."
+            ),
+            Problem::NeverServed => f.write_str(
+                "The healthy cluster answered every request with an error. Print the replies to \
+                 see why.",
+            ),
+            Problem::IgnoresMoved { owner } => write!(
+                f,
+                "The program got MOVED, but did not send the command to {owner}. Follow MOVED and \
+                 update the slot map, or use the cluster mode of your library."
+            ),
+            Problem::IgnoresAsk => f.write_str(
+                "The program got ASK, but never sent ASKING. Send ASKING and then the command to \
+                 the node that ASK names, and leave the slot map as it is.",
+            ),
+            Problem::Waits(node) => {
+                write!(f, "The program hangs: it still waits for a reply from {node}.")
+            }
+            Problem::StaysOut { owner, patience } => write!(
+                f,
+                "The program did not recover: {patience} after the cluster was back, {owner} had \
+                 served none of its requests. After a connection error or a timeout, close the \
+                 connection and load CLUSTER SLOTS again, from any known node that answers. If \
+                 the program is only slow, raise --patience."
+            ),
+            Problem::NotReached(need) => {
+                write!(f, "The program did not meet this situation. To test it, {need}.")
+            }
+        }
+    }
+}

@@ -1,0 +1,183 @@
+//! The result of a drill, as `--json` prints it.
+
+use std::collections::BTreeMap;
+
+use hashslot::terminal::sanitize;
+use hashslot_core::{Time, World};
+use hashslot_sim::requests::{Mistake, MistakeKind, Refusal, Scope};
+use hashslot_view::clients;
+use serde::{Serialize, Serializer};
+
+use super::problem::Problem;
+use super::situations::Situation;
+
+/// How much of the program's output is quoted with a problem.
+const OUTPUT_LINES: usize = 8;
+const OUTPUT_COLUMNS: usize = 200;
+
+/// The verdict on a drill is the greatest one of its situations.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    Skipped,
+    Passed,
+    Warning,
+    /// The program could not be judged.
+    Error,
+    Failed,
+}
+
+impl Verdict {
+    pub fn word(self) -> &'static str {
+        match self {
+            Verdict::Skipped => "skipped",
+            Verdict::Passed => "passed",
+            Verdict::Warning => "warning",
+            Verdict::Error => "error",
+            Verdict::Failed => "failed",
+        }
+    }
+}
+
+impl Serialize for Verdict {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.word())
+    }
+}
+
+#[derive(Serialize)]
+pub struct Report {
+    pub verdict: Verdict,
+    pub situations: Vec<Outcome>,
+}
+
+impl Report {
+    pub fn new(situations: Vec<Outcome>) -> Report {
+        let verdict = situations.iter().map(|outcome| outcome.verdict).max();
+        Report { verdict: verdict.unwrap_or(Verdict::Skipped), situations }
+    }
+}
+
+/// The points that a trial has reached.
+#[derive(Clone, Copy, Default)]
+pub struct Timeline {
+    pub fault: Option<Time>,
+    pub cluster_back: Option<Time>,
+    pub program_back: Option<Time>,
+}
+
+/// The result of one situation.
+#[derive(Serialize)]
+pub struct Outcome {
+    pub name: &'static str,
+    pub title: &'static str,
+    pub verdict: Verdict,
+    /// From the fault until the cluster was back, or the migration had ended.
+    pub cluster_ms: Option<u64>,
+    /// From then until the program was served.
+    pub stayed_out_ms: Option<u64>,
+    pub served: u64,
+    pub moved: u64,
+    pub asked: u64,
+    #[serde(serialize_with = "by_name")]
+    pub refusals: BTreeMap<Refusal, u64>,
+    pub lost: u64,
+    pub unknown: u64,
+    pub done_twice: u64,
+    pub findings: Vec<Finding>,
+    pub problem: Option<ProblemReport>,
+    /// The path of the saved run.
+    pub session: Option<String>,
+    /// Whether the other situations would end in the same way.
+    #[serde(skip)]
+    pub is_fatal: bool,
+}
+
+fn by_name<S: Serializer>(counts: &BTreeMap<Refusal, u64>, out: S) -> Result<S::Ok, S::Error> {
+    out.collect_map(counts.iter().map(|(refusal, count)| (refusal.name(), count)))
+}
+
+#[derive(Serialize)]
+pub struct Finding {
+    pub kind: &'static str,
+    pub is_certain: bool,
+    pub count: u64,
+    pub title: String,
+    pub evidence: String,
+    pub advice: String,
+    pub answer: String,
+}
+
+#[derive(Serialize)]
+pub struct ProblemReport {
+    pub kind: &'static str,
+    pub message: String,
+    /// The last lines that the program printed.
+    pub output: Vec<String>,
+}
+
+impl Outcome {
+    pub fn new(situation: &Situation, world: &World, timeline: Timeline) -> Outcome {
+        let counts = world.requests().counts(Scope::Real);
+        let between = |from: Option<Time>, to: Option<Time>| Some(to?.since(from?).millis());
+        Outcome {
+            name: situation.name,
+            title: situation.title,
+            verdict: Verdict::Passed,
+            cluster_ms: between(timeline.fault, timeline.cluster_back),
+            stayed_out_ms: between(timeline.cluster_back, timeline.program_back),
+            served: counts.served,
+            moved: counts.moved,
+            asked: counts.asked,
+            refusals: counts.refusals,
+            lost: counts.lost,
+            unknown: counts.unknown,
+            done_twice: counts.done_twice,
+            findings: findings(world),
+            problem: None,
+            session: None,
+            is_fatal: timeline.fault.is_none(),
+        }
+    }
+
+    /// Sets the verdict from the findings, and from the problem that ended the trial.
+    pub fn judge(&mut self, problem: Option<Problem>, output: &str, is_strict: bool) {
+        if let Some(problem) = problem {
+            let (kind, verdict) = problem.classify();
+            let output = if verdict > Verdict::Warning { last_lines(output) } else { Vec::new() };
+            self.verdict = verdict;
+            self.is_fatal |= verdict == Verdict::Error;
+            self.problem = Some(ProblemReport { kind, message: problem.to_string(), output });
+        }
+        for finding in &self.findings {
+            let fails = finding.is_certain || is_strict;
+            self.verdict = self.verdict.max(if fails { Verdict::Failed } else { Verdict::Warning });
+        }
+    }
+}
+
+/// One finding for each kind of mistake, whichever of the program's connections made it.
+fn findings(world: &World) -> Vec<Finding> {
+    let mistakes = world.requests().mistakes(world.now());
+    let finding = |kind: MistakeKind| {
+        let all = || mistakes.iter().filter(|mistake| mistake.kind == kind);
+        let first = all().min_by_key(|mistake| mistake.first_at)?.clone();
+        let count = all().map(|mistake| mistake.count).sum();
+        let worded = clients::Finding::of(&Mistake { count, ..first }, world.origin());
+        Some(Finding {
+            kind: kind.name(),
+            is_certain: kind.is_certain(),
+            count,
+            title: worded.title.english(),
+            evidence: worded.evidence.english(),
+            advice: worded.advice.english(),
+            answer: worded.answer,
+        })
+    };
+    MistakeKind::ALL.into_iter().filter_map(finding).collect()
+}
+
+fn last_lines(output: &str) -> Vec<String> {
+    let lines: Vec<&str> = output.trim_end().lines().collect();
+    let last = lines[lines.len().saturating_sub(OUTPUT_LINES)..].iter();
+    last.map(|line| sanitize(line).chars().take(OUTPUT_COLUMNS).collect()).collect()
+}

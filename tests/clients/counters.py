@@ -1,0 +1,23 @@
+"""Increments counters with redis-py. Prints each reply, and at SIGTERM its current wait."""
+
+import itertools
+import os
+import signal
+import sys
+import time
+
+import redis
+
+cluster = redis.RedisCluster.from_url(os.environ["REDIS_URL"])
+begun = time.monotonic()
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(print("waiting", int(time.monotonic() - begun))))
+for number in itertools.cycle(range(13)):
+    begun, key = time.monotonic(), f"counter:{number}"
+    try:
+        if number == 12:
+            cluster.mset({"{a}1": "x", "{a}2": "y"})
+        else:
+            print(key, cluster.incr(key))
+    except Exception as error:  # any error that an application would see
+        print(key, "error", error)
+    time.sleep(0.02)
