@@ -35,6 +35,7 @@ pub use cluster::{
     Role, Round, sample_gossip_entries, sample_ping_target,
 };
 pub use cluster::{MigrationPhase, MigrationStatus, migration_statuses};
+pub use io::activity::{Activity, Change, Completion};
 pub use io::alert::{Alert, Figure, Signal};
 pub use io::bus_message::{
     Announced, Body, Gossip, Header, Health, Kind, Manual, Message, Publication, SharedMessage,

@@ -28,6 +28,7 @@ pub mod network;
 pub mod placement;
 pub mod prompt;
 pub mod redis_cli;
+pub mod requests;
 pub mod scheduler;
 pub mod session;
 pub mod step;

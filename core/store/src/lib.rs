@@ -56,6 +56,7 @@ pub use function_library::{Function, Libraries, Library, ScriptFlags, parse_func
 pub use glob::glob_matches;
 pub use keyspace::access::AccessTracking;
 pub use keyspace::memory::{MemoryAccounting, MemoryUsage};
+pub use keyspace::position::HistoryPosition;
 pub use keyspace::{Expiry, Keyspace};
 pub use notify::{EventClasses, KeyEvent};
 pub use number::{

@@ -15,6 +15,7 @@ mod lesson;
 mod nodes_conf;
 mod redis_cli;
 mod released;
+mod requests;
 mod sentences;
 mod sentinel_faults;
 mod single_timings;

@@ -38,7 +38,7 @@ fn parent(process: u32) -> Option<u32> {
     field(format!("/proc/{process}/status"), "PPid:")
 }
 
-fn private_kb(process: u32) -> Option<u32> {
+pub(super) fn private_kb(process: u32) -> Option<u32> {
     let path = format!("/proc/{process}/smaps_rollup");
     Some(field(&path, "Private_Clean:")? + field(&path, "Private_Dirty:")?)
 }

@@ -19,6 +19,7 @@ mod forming;
 mod groups;
 mod memory;
 mod playback;
+mod requests;
 mod sandbox;
 mod scale;
 mod site;
@@ -105,8 +106,10 @@ fn report(measures: &[Measurement]) -> io::Result<()> {
 }
 
 /// The benchmark parts that can be selected, as in `make bench PARTS="core groups"`.
-const PARTS: [&str; 10] =
-    ["core", "doctor", "site", "class", "age", "clients", "groups", "page", "worker", "studies"];
+const PARTS: [&str; 11] = [
+    "requests", "core", "doctor", "site", "class", "age", "clients", "groups", "page", "worker",
+    "studies",
+];
 
 /// Runs the given parts, or all if none is given, and prints the table. Only a full run is written
 /// to `target/bench.json`.
@@ -125,6 +128,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
         match part {
             "site" => measures.extend(site::measure()),
             "core" => measures.extend(measure_native()),
+            "requests" => measures.extend(requests::measure()),
             "doctor" => measures.extend(doctor::measure()),
             "class" => measures.extend(class::measure()),
             #[cfg(unix)]

@@ -4,6 +4,7 @@
 //! inputs; everything the node does is an effect. Each effect records which fact of the same input
 //! caused it.
 
+pub mod activity;
 pub mod alert;
 pub mod bus_message;
 pub mod fact;
@@ -17,6 +18,7 @@ use bytes::Bytes;
 use hashslot_base::{ConnId, SimDuration};
 use serde::{Deserialize, Serialize};
 
+use activity::Activity;
 use fact::Fact;
 use repl_message::{ReplEntry, ReplMessage};
 
@@ -140,6 +142,7 @@ const MESSAGE_POOL_MAX: usize = 256;
 pub struct Effects {
     list: Vec<CausedEffect>,
     because: Option<usize>,
+    activities: Vec<Activity>,
     message_pool: Vec<bus_message::SharedMessage>,
 }
 
@@ -207,9 +210,21 @@ impl Effects {
         self.list.push(CausedEffect { because: self.because, effect });
     }
 
+    pub(crate) fn report(&mut self, activity: Activity) {
+        self.activities.push(activity);
+    }
+
+    /// The reports for the record of requests. [`Effects::drain`] discards them.
+    #[doc(hidden)]
+    #[inline]
+    pub fn activities(&mut self) -> &mut Vec<Activity> {
+        &mut self.activities
+    }
+
     /// Drains the effects, keeping the allocation for the next input.
     pub fn drain(&mut self) -> impl Iterator<Item = CausedEffect> + '_ {
         self.because = None;
+        self.activities.clear();
         self.list.drain(..)
     }
 
@@ -250,7 +265,7 @@ mod tests {
     use super::*;
 
     fn entry(end: u64) -> ReplEntry {
-        ReplEntry { args: vec![Bytes::from_static(b"PING")].into(), end }
+        ReplEntry { args: vec![Bytes::from_static(b"PING")].into(), end, position: None }
     }
 
     /// The connection of each replication write, and the end offsets of its commands.

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use hashslot_base::{Digest, NodeId};
-use hashslot_store::Keyspace;
+use hashslot_store::{HistoryPosition, Keyspace};
 
 /// A replication id: 160 random bits that identify one history of writes.
 pub type ReplId = NodeId;
@@ -27,6 +27,9 @@ pub struct ReplEntry {
     pub args: Arc<[Bytes]>,
     /// The replication offset after this command.
     pub end: u64,
+    /// The position of the master's dataset, which only the simulation needs. Of a batch from the
+    /// backlog, only the last command has it.
+    pub position: Option<HistoryPosition>,
 }
 
 /// A message between a master and its replica.

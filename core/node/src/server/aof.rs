@@ -38,6 +38,7 @@ impl Server {
             return calls.into_iter().for_each(|call| self.keep_unwritten(call));
         }
         let Some(file) = self.disk.aof.as_mut().filter(|_| is_open) else { return };
+        file.set_history_position(self.keyspace.history_position());
         let mut context = Context::new(self.now, Role::Applying);
         for call in calls {
             hashslot_store::execute(file, &mut context, call);

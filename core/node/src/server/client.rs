@@ -59,6 +59,7 @@ pub struct Client {
     reader: CommandReader,
     input: BytesMut,
     output: BytesMut,
+    flushed_bytes: u64,
 }
 
 /// Whether a client may read from a replica (READONLY, READWRITE).
@@ -153,6 +154,7 @@ impl Client {
             reader: CommandReader::default(),
             input: BytesMut::new(),
             output: BytesMut::new(),
+            flushed_bytes: 0,
         }
     }
 
@@ -207,6 +209,11 @@ impl Client {
     /// Returns the size of the output buffer in bytes.
     pub(super) fn output_len(&self) -> usize {
         self.output.len()
+    }
+
+    /// Returns the bytes of all output so far, flushed or not.
+    pub(super) fn output_total(&self) -> u64 {
+        self.flushed_bytes + self.output.len() as u64
     }
 
     /// Whether the client has sent MULTI, and no EXEC or DISCARD since.
@@ -299,6 +306,7 @@ impl Client {
 
     /// Takes the contents of the output buffer.
     pub(super) fn take_output(&mut self) -> Bytes {
+        self.flushed_bytes += self.output.len() as u64;
         self.output.split().freeze()
     }
 }

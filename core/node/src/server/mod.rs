@@ -4,6 +4,7 @@
 //! replicas and to disk. Everything that involves other cluster nodes is delegated to its `Mode`.
 
 mod acl;
+mod activity;
 mod address;
 mod aof;
 mod auth;
@@ -167,6 +168,7 @@ pub struct Server {
     disk: Disk,
     work: WorkState,
     shutdown: Shutdown,
+    reporter: activity::Reporter,
     /// The effects produced by the current input.
     out: Effects,
 }
@@ -229,6 +231,7 @@ impl Server {
             disk,
             work,
             shutdown: Shutdown::default(),
+            reporter: activity::Reporter::new(name, incarnation),
             keyspace: found.keyspace,
             active_expire: ActiveExpire::On,
             evictions: EvictionState::default(),

@@ -194,6 +194,7 @@ impl Server {
         self.detach_aof();
         let before = self.keyspace.clone();
         self.keyspace.clear();
+        self.keyspace.set_history_position(Default::default());
         self.touch_all_keys(&before);
     }
 
@@ -207,6 +208,7 @@ impl Server {
         }
         let dropped: Vec<Bytes> =
             slots.iter().flat_map(|&slot| self.keyspace.remove_slot(slot)).collect();
+        self.report_removal(&dropped);
         self.out.note(Fact::KeysDropped { count: dropped.len() as u64 });
         if self.profile().lost_keys_are_told {
             self.touch_keys(&dropped);

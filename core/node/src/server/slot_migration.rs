@@ -99,6 +99,9 @@ impl Server {
     pub fn execute_internal(&mut self, calls: Vec<Vec<Bytes>>) {
         let additions = self.profile().additions;
         for call in calls {
+            if call.first().is_some_and(|name| name == "RESTORE") {
+                self.report_import(&call, self.would_replace(&call));
+            }
             let mut context =
                 Context::new(self.now, Role::Master).with_dialect(self.profile().dialect);
             let outcome = match additions.row(&call) {

@@ -146,6 +146,7 @@ impl World {
             world_count: 0,
             digest: Digest::new(),
             checker: Default::default(),
+            requests: Default::default(),
             origin: Time::ZERO,
             scratch: Scratch::default(),
             outbox: Default::default(),
@@ -314,6 +315,7 @@ impl World {
         let clock = server.clock(epoch, now);
         let mut effects = hashslot_node::Effects::default();
         server.node.handle(clock, input, &mut effects);
+        self.observe_activities((node, None), effects.activities());
         let caused: Vec<_> = effects.drain().collect();
         let mut answer = Vec::new();
         for one in &caused {

@@ -5,6 +5,9 @@
 //! node and the time. A keyspace with a smaller value has lost a write; one with a greater value
 //! holds an unacknowledged write, which is allowed.
 //!
+//! It serves the workload's reads and the hazards, which are part of a run's digest and event IDs.
+//! Counts of served, refused and lost requests come from [`crate::requests`].
+//!
 //! The map is a persistent data structure, so a checkpoint of it costs one pointer.
 
 use bytes::Bytes;

@@ -26,6 +26,7 @@ use hashslot_node::{Fact, Health};
 use crate::actor::Server;
 use crate::client::{ClientNote, KeyNumber};
 use crate::event::EventKind;
+use crate::requests::NodeChange;
 use crate::world::effects::CausedBy;
 use crate::{Trace, World};
 use agreement::{AgreementView, Disagreement, agreement};
@@ -105,7 +106,11 @@ impl World {
             }
             _ => None,
         };
+        let change = if let EventKind::Fact(fact) = &kind { NodeChange::of(fact) } else { None };
         let event = self.emit(by, kind, trace);
+        if let Some(change) = change {
+            self.observe_change(by.0, change, event);
+        }
         if let Some(trigger) = trigger {
             self.check_hazards(trigger, Some(event), trace);
         }

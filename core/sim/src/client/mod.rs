@@ -25,6 +25,7 @@ mod redirect;
 mod request;
 pub mod slot_cache;
 mod transcript;
+pub(crate) mod unserved;
 pub mod workload;
 
 use std::collections::VecDeque;

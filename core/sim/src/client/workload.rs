@@ -14,6 +14,8 @@ use bytes::Bytes;
 use hashslot_base::{SimDuration, SimRng, Time};
 use hashslot_store::Reply;
 
+use super::pending::awaited_endpoint;
+use super::unserved::{STUCK_AFTER, Unserved, UnservedKind};
 use super::{
     Args, CacheChange, Client, ClientEffect, ClientInput, ClientNote, Endpoint, KeyNumber,
     WorkloadError,
@@ -58,6 +60,8 @@ pub struct Workload {
     next_value: u64,
     skipped: u64,
     ledger: Ledger,
+    /// What the last input left unserved.
+    pub(crate) unserved: Vec<Unserved>,
 }
 
 #[derive(Clone, Debug)]
@@ -71,6 +75,8 @@ struct PendingOp {
     key: KeyNumber,
     kind: OpKind,
     since: Time,
+    /// The commands skipped behind this one that are not yet reported.
+    skipped: u64,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -110,6 +116,7 @@ impl Workload {
             next_value: 1,
             skipped: 0,
             ledger: Ledger::default(),
+            unserved: Vec::new(),
         };
         workload.change(plan, now);
         workload
@@ -158,6 +165,7 @@ impl Workload {
 
     /// Handles one input and appends the resulting effects to `out`.
     pub fn handle(&mut self, now: Time, mut input: ClientInput, out: &mut Vec<ClientEffect>) {
+        self.unserved.clear();
         let conn = match &mut input {
             ClientInput::Ask(_) => return,
             ClientInput::Wake => return self.on_wake(now, out),
@@ -208,8 +216,15 @@ impl Workload {
     /// Starts a random command, unless its client is busy.
     fn begin(&mut self, now: Time, out: &mut Vec<ClientEffect>) {
         let (key, is_write, user) = self.draw();
-        if self.users[user].pending.is_some() {
+        if let Worker { client, pending: Some(op) } = &mut self.users[user] {
             self.skipped += 1;
+            op.skipped += 1;
+            if now.since(op.since) >= STUCK_AFTER
+                && let Some(node) = awaited_endpoint(client)
+            {
+                let kind = UnservedKind::Skipped(std::mem::take(&mut op.skipped));
+                self.unserved.push(Unserved { kind, node, key: op.key, since: op.since });
+            }
             return;
         }
         let (kind, args) = match is_write {
@@ -223,7 +238,7 @@ impl Workload {
                 (OpKind::Read { acknowledged }, get(key))
             }
         };
-        self.users[user].pending = Some(PendingOp { key, kind, since: now });
+        self.users[user].pending = Some(PendingOp { key, kind, since: now, skipped: 0 });
         self.deliver(user, now, ClientInput::Ask(args), out);
     }
 
@@ -247,6 +262,7 @@ impl Workload {
     fn on_note(&mut self, user: usize, now: Time, note: ClientNote, out: &mut Vec<ClientEffect>) {
         let op = &mut self.users[user].pending;
         let ends = if note.is_final() { op.take() } else { None };
+        self.unserved.extend(ends.and_then(|op| Unserved::of(&note, op.key, op.since)));
         let refused = match (ends, &note) {
             (Some(op), ClientNote::Answered { node, reply, .. }) => {
                 let note = self.on_reply(op, *node, reply, now);
@@ -268,7 +284,7 @@ impl Workload {
     }
 
     fn on_reply(&mut self, op: PendingOp, by: Endpoint, reply: &Reply, now: Time) -> ClientNote {
-        let PendingOp { key, kind, since } = op;
+        let PendingOp { key, kind, since, .. } = op;
         let waited = now.since(since);
         match (kind, reply) {
             (_, Reply::Error(text)) => op.failed(WorkloadError::Error(text.clone()), now),

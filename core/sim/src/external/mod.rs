@@ -117,6 +117,7 @@ impl World {
             }
             ExternalInput::Send { conn, bytes } => {
                 if let Some(actor) = self.external_actor() {
+                    self.observe_sending((actor, *conn));
                     self.send((actor, None), *conn, Packet::Client(bytes.clone()), trace);
                 }
             }
@@ -128,6 +129,9 @@ impl World {
         }
         self.drain_network(trace);
         self.run_until(self.now(), trace);
+        if let (ExternalInput::Send { conn, bytes }, Some(actor)) = (what, self.external_actor()) {
+            self.observe_sent((actor, *conn), bytes);
+        }
     }
 
     /// Opens an external connection. Ignores an ID that is not new, and refuses if the connection

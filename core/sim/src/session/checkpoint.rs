@@ -172,6 +172,7 @@ fn estimate_bytes(moment: &ReplayState, script_bytes: u64, before: &Checkpoint) 
     nodes_bytes(moment)
         + (keys(moment) * KEY_BYTES).min(changed)
         + large_values(moment, &before.moment)
+        + world.requests().bytes_since(before.moment.world.requests())
         + script_bytes.saturating_sub(before.script_bytes)
         + world.external_connections() as u64 * CLIENT_BYTES
 }

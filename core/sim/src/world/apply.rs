@@ -226,6 +226,7 @@ impl World {
         let config = server.node.config_file().clone();
         let times = (server.incarnation + 1, server.clock_offset());
         let hardware = server.node.hardware().clone();
+        let old_data = server.node.keyspace().clone();
         if let Some(failure) = self.load_failure(port, &found) {
             self.emit((actor, Some(cause)), EventKind::Life(failure), trace);
             return Ok(());
@@ -237,6 +238,7 @@ impl World {
         self.replace_server(actor, server);
         self.listen(actor, port, addr);
         self.network.boot(actor, &mut self.queue);
+        self.observe_restart(actor, &old_data, cause);
         self.start((actor, Some(cause)), trace);
         Ok(())
     }
@@ -255,7 +257,8 @@ impl World {
             }
         }
         server.process = Process::Paused { missed: MissedInputs::default() };
-        self.emit((actor, Some(cause)), EventKind::Life(Lifecycle::Paused), trace);
+        let paused = self.emit((actor, Some(cause)), EventKind::Life(Lifecycle::Paused), trace);
+        self.observe_stop(actor, paused);
         Ok(())
     }
 
@@ -281,7 +284,9 @@ impl World {
         if let Some(server) = self.server_mut(by.0) {
             server.process = Process::Ended;
         }
-        self.emit(by, EventKind::Life(how), trace)
+        let ended = self.emit(by, EventKind::Life(how), trace);
+        self.observe_stop(by.0, ended);
+        ended
     }
 
     pub(super) fn add_node(

@@ -12,6 +12,7 @@ use hashslot_node::{CausedEffect, Effect, Effects, Fact, Input, Node, Packet, Se
 
 use crate::World;
 use crate::actor::{Actor, PendingEffects, PendingInput, Process, User, UserKind, client_input};
+use crate::client::pending::pending_command;
 use crate::client::{ClientEffect, ClientInput, ClientNote, Endpoint};
 use crate::event::{Event, EventKind, Lifecycle, PacketSummary};
 use crate::network::Output;
@@ -55,7 +56,9 @@ impl World {
         while let Some(output) = self.network.next_output() {
             match output {
                 Output::Arrival { to, peer, input, cause } => {
-                    self.deliver(to, PendingInput { input, peer, cause }, trace);
+                    let waiting = PendingInput { input, peer, cause };
+                    self.observe_arrival(to, &waiting);
+                    self.deliver(to, waiting, trace);
                 }
                 Output::Trouble { kind, cause } => {
                     self.emit((ActorId::WORLD, Some(cause)), kind, trace);
@@ -234,7 +237,15 @@ impl World {
         if let Some(hosts) = hosts {
             user.set_hosts(hosts);
         }
+        let command = match &user.who {
+            UserKind::Client(client) => pending_command(client),
+            _ => None,
+        };
         handler(user, now, effects);
+        let unserved = match &mut user.who {
+            UserKind::Workload(workload) => std::mem::take(&mut workload.unserved),
+            _ => Vec::new(),
+        };
         let origin = match &user.who {
             UserKind::RedisCli(process) => process.origin(),
             _ => None,
@@ -246,6 +257,7 @@ impl World {
             let changed = effects.iter().any(|effect| matches!(effect, ClientEffect::Note(_)));
             trace.push(Event { changed, ..event });
         }
+        unserved.into_iter().for_each(|unserved| self.observe_unserved(actor, unserved));
         for effect in effects.drain(..) {
             let by = (actor, because);
             match effect {
@@ -257,6 +269,9 @@ impl World {
                 }
                 ClientEffect::Close { conn } => self.close(by, conn, trace),
                 ClientEffect::Note(note) => {
+                    if let Some(command) = &command {
+                        self.observe_note(actor, command, &note);
+                    }
                     let origin = origin.filter(|_| matches!(note, ClientNote::Asked { .. }));
                     because =
                         Some(self.record_client_note((actor, origin.or(because)), note, trace));
@@ -290,6 +305,9 @@ impl World {
         let id = self.next_id(actor);
         let addr = Endpoint::new(to.0, to.1);
         let to = self.network.connect((actor, conn), to, service, id, &mut self.queue);
+        if let (Some(node), Service::Client) = (to, service) {
+            self.observe_connect((actor, conn), node);
+        }
         self.record(id, cause, EventKind::Connecting { conn, to, addr, service }, trace);
     }
 
@@ -319,6 +337,7 @@ impl World {
         self.digest_effect(actor, 3, |digest| digest.word(u64::from(conn.0)));
         let id = self.next_id(actor);
         let to = self.network.peer(actor, conn);
+        self.observe_close((actor, conn), true);
         self.network.close(actor, conn, id, &mut self.queue);
         self.record(id, cause, EventKind::Closed { conn, to }, trace);
     }

@@ -36,6 +36,9 @@ impl World {
             *effects = Effects::default();
             self.end_after_panic(by, trace);
         }
+        if !effects.activities().is_empty() {
+            self.observe_activities(by, effects.activities());
+        }
         returned.ok()
     }
 

@@ -31,6 +31,7 @@ use crate::directory::{Directory, Hosts};
 use crate::external::{ExternalActor, Outbox};
 use crate::network::Network;
 use crate::placement::Placement;
+use crate::requests::RequestRecord;
 use crate::scheduler::Queue;
 use crate::step::{ClientName, Port};
 use crate::{Client, Setup, Workload};
@@ -70,6 +71,7 @@ pub struct World {
     pub(crate) world_count: u64,
     pub(crate) digest: Digest,
     pub(crate) checker: InvariantChecker,
+    pub(crate) requests: Box<RequestRecord>,
     /// The time at which the cluster finished forming; displayed times are relative to it.
     pub(crate) origin: Time,
     pub(crate) scratch: Scratch,

@@ -18,6 +18,7 @@ mod expiry;
 mod indexes;
 mod large;
 pub(crate) mod memory;
+pub(crate) mod position;
 
 use bytes::Bytes;
 use imbl::{OrdMap, OrdSet};
@@ -58,6 +59,7 @@ pub struct Keyspace {
     indexes: ValueIndexes,
     libraries: Libraries,
     declared: declared::Declared,
+    position: position::HistoryPosition,
 }
 
 impl Keyspace {
@@ -269,6 +271,7 @@ impl Keyspace {
             bytes: self.bytes.map(|_| 0),
             indexes: self.indexes.without_keys(),
             libraries,
+            position: self.position,
             ..Keyspace::default()
         };
     }

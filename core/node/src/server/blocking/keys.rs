@@ -79,6 +79,7 @@ impl Server {
                     tracking::end_command(self);
                     continue;
                 }
+                self.note_outcome(&row.spec, &args, &outcome);
                 let reply = self.apply_outcome(outcome);
                 if reply.is_error() {
                     self.stats.record_failure(row.name, &reply);

@@ -213,6 +213,7 @@ impl Server {
     pub(super) fn unblock_with_reply(&mut self, conn: ConnId, reply: &Reply) {
         self.blocked.remove(conn);
         self.reply_to_client(conn, reply);
+        self.report_unblocked(conn, reply);
         if let Some(client) = self.client_mut(conn) {
             client.end_command(Flags::NONE);
         }

@@ -195,6 +195,7 @@ fn delete(server: &mut Server, _: ConnId, args: &[Bytes]) -> Result<Reply, Reply
 /// Propagates a subcommand that modifies libraries, even if it changed nothing, and returns OK.
 fn propagate_change(server: &mut Server, args: &[Bytes]) -> Reply {
     server.stats.add_changes(1);
+    server.note_change(&[]);
     server.also_propagate(vec![args.into()]);
     Reply::ok()
 }

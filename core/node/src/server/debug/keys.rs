@@ -133,6 +133,7 @@ fn load_keys(server: &mut Server, found: Keyspace, loaded: LoadMode) {
         server.keyspace.drop_expired(server.now, usize::MAX);
     }
     server.touch_all_keys(&before);
+    server.out.report(crate::Activity::Reloaded(Box::new(before)));
 }
 
 /// DEBUG POPULATE: creates `key:0`, `key:1`, ... with the values `value:0`, `value:1`, ...,

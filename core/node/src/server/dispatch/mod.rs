@@ -72,6 +72,8 @@ impl Server {
         self.flag_transaction(conn, Flags::NONE);
         self.stats.record_rejected(None, &error);
         self.reply_to_client(conn, &error);
+        self.reporter.note_reply(&error);
+        self.report_command(conn, (None, args), CommandStatus::Done);
         if let Some(client) = self.client_mut(conn) {
             client.last_command = None;
             client.end_command(Flags::NONE);
@@ -85,9 +87,10 @@ impl Server {
             return self.close_client(conn);
         }
         let found = commands::lookup_command(&args, Some(mode));
-        let flags = found.as_ref().map_or(Flags::NONE, |command| command.spec().flags);
+        let spec = found.as_ref().ok().map(|command| command.spec());
+        let flags = spec.map_or(Flags::NONE, |spec| spec.flags);
         let Some(client) = self.client_mut(conn) else { return };
-        client.last_command = found.as_ref().ok().map(|command| command.spec().name);
+        client.last_command = spec.map(|spec| spec.name);
         tracking::limit_used_slots(self);
         evict::perform_evictions(self);
         let Some(client) = self.client(conn) else { return };
@@ -95,6 +98,7 @@ impl Server {
             Ok(command) => self.check_command(mode, conn, client, command, &args),
             Err(error) => Verdict::Rejected(error),
         };
+        let is_executed = matches!(verdict, Verdict::Execute(_));
         let status = match verdict {
             Verdict::Postponed => return self.postpone_client(conn, args),
             Verdict::Rejected(error) => self.reject_command(
@@ -122,6 +126,9 @@ impl Server {
             }
             Verdict::Execute(command) => self.call_and_propagate(mode, conn, command, &args),
         };
+        if !is_executed {
+            self.report_command(conn, (spec, &args), status);
+        }
         if status == CommandStatus::Done
             && let Some(client) = self.client_mut(conn)
         {
@@ -141,6 +148,7 @@ impl Server {
     ) -> CommandStatus {
         self.flag_transaction(conn, flags);
         self.stats.record_rejected(commands::stats_name(args, mode), &error);
+        self.reporter.note_reply(&error);
         self.reply_to_client(conn, &error);
         CommandStatus::Done
     }
@@ -207,6 +215,7 @@ impl Server {
     ) -> CommandStatus {
         self.tracking.begin_command(conn);
         let status = self.call(mode, conn, command, args);
+        self.report_command(conn, (Some(command.spec()), args), status);
         tracking::remember_keys(self, conn, command.spec(), args);
         if command.spec().flags.contains(Flags::TOUCHES_ARBITRARY_KEYS) {
             let calls = std::mem::take(&mut self.pending_propagation);
@@ -245,6 +254,7 @@ impl Server {
             Response::Reply(reply) => reply,
             Response::Nothing => &Reply::Null,
         };
+        self.reporter.note_reply(reply);
         let cost = cost::duration(elements + cost::reply_elements(reply));
         self.slow_log.current_duration = self.slow_log.current_duration + cost;
         if let Some(sent) = sent {
@@ -277,7 +287,12 @@ impl Server {
                 let mut context = self.begin_context();
                 context.sight = acl::clients::key_access(self, conn, spec, args);
                 let declared = self.keyspace.declared_bytes();
+                let import = spec.flags.contains(Flags::ASKING).then(|| self.would_replace(args));
                 let mut outcome = row.execute(&mut self.keyspace, &mut context, args);
+                match import.filter(|_| !outcome.reply.is_error()) {
+                    Some(replaces) => self.report_import(args, replaces),
+                    None => self.note_outcome(spec, args, &outcome),
+                }
                 if declared > 0 && !outcome.reply.is_error() {
                     self.block_for_command(spec, args, declared);
                 }
@@ -395,6 +410,7 @@ impl Server {
         let answer = self.resume_transaction(mode, conn);
         self.propagate_pending_commands();
         if answer != Response::Deferred {
+            self.report_unblocked(conn, reply);
             tracking::end_command(self);
         }
         self.handle_clients_blocked_on_keys();

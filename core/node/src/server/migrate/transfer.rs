@@ -28,7 +28,10 @@ impl Server {
         dialect: &'static Dialect,
     ) -> Option<Bytes> {
         match self.read_key(b"DUMP", key, dialect) {
-            Reply::Bulk(payload) => Some(payload),
+            Reply::Bulk(payload) => {
+                self.report_export(key, &payload);
+                Some(payload)
+            }
             _ => None,
         }
     }
@@ -239,6 +242,7 @@ impl Server {
             let mut delete = vec![Bytes::from_static(b"DEL")];
             delete.extend(restored.iter().cloned());
             restored.iter().for_each(|key| drop(self.keyspace.remove(key)));
+            self.report_removal(&restored);
             self.tracking.begin_command(client);
             self.touch_keys(&restored);
             let gone = |key| (Group::Stream, key);

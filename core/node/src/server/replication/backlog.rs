@@ -128,7 +128,7 @@ pub(in crate::server) fn decode_entries(bytes: Bytes, offset: u64) -> Vec<ReplEn
     while rest.first() == Some(&b'*')
         && let Ok(Some(args)) = decode_command(&mut rest)
     {
-        entries.push(ReplEntry { args: args.into(), end: end - rest.len() as u64 });
+        entries.push(ReplEntry { args: args.into(), end: end - rest.len() as u64, position: None });
     }
     entries
 }
@@ -153,7 +153,7 @@ mod tests {
     fn set(offset: u64, value_bytes: usize) -> ReplEntry {
         let value = Bytes::from(vec![b'x'; value_bytes]);
         let args = [Bytes::from_static(b"SET"), Bytes::from_static(b"k"), value];
-        ReplEntry { end: offset + command_len(&args), args: args.into() }
+        ReplEntry { end: offset + command_len(&args), args: args.into(), position: None }
     }
 
     fn filled(values: &[usize], bytes_max: u64) -> Backlog {

@@ -89,7 +89,11 @@ impl Server {
         let Some(missed) = missed.filter(|missed| !missed.is_empty()) else { return };
         let packet = match transport {
             Transport::Typed => {
-                Packet::Replication(ReplMessage::Commands(backlog::decode_entries(missed, after)))
+                let mut entries = backlog::decode_entries(missed, after);
+                if let Some(last) = entries.last_mut() {
+                    last.position = Some(self.keyspace.history_position());
+                }
+                Packet::Replication(ReplMessage::Commands(entries))
             }
             Transport::Resp(_) => Packet::Client(missed),
         };

@@ -34,7 +34,8 @@ impl Server {
     pub(in crate::server) fn feed_replication_stream(&mut self, args: Argv) {
         self.replication.offset += hashslot_store::command_len(&args);
         let end = self.replication.offset;
-        self.feed_backlog_and_replicas(ReplEntry { args, end });
+        let position = Some(self.keyspace.history_position());
+        self.feed_backlog_and_replicas(ReplEntry { args, end, position });
     }
 
     /// Adds a command to the backlog and sends it to the replicas. On a replica, this forwards its

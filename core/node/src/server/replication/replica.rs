@@ -375,6 +375,9 @@ impl Server {
         if is_write && self.exits_for_replicated_write() {
             return;
         }
+        if let Some(position) = entry.position {
+            self.keyspace.set_history_position(position);
+        }
         let reply = match &command {
             _ if is_getack(args) => {
                 self.send_ack();

@@ -1,0 +1,129 @@
+//! The part of the record that outlives connections, and the counting of outcomes.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use hashslot_base::{ActorId, ConnId, SimDuration, Slot, Time};
+
+use super::audit::Losses;
+use super::clients::{Clients, Sender};
+use super::history::History;
+use super::mistakes::Detector;
+use super::nodes::{Context, Nodes};
+use super::outages::{Outages, Refused};
+use super::retries::Retries;
+use super::write_log::WriteLog;
+use super::{ClientId, ClientRecord, Identity, Loss, Refusal, Request};
+use crate::actor::UserKind;
+
+const SAMPLES_MAX: usize = 16_384;
+const SAMPLE_INTERVAL: SimDuration = SimDuration::from_millis(20);
+const UNSERVED_MAX: usize = 16;
+
+/// A served request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sample {
+    pub at: Time,
+    pub client: ClientId,
+    pub slot: Option<Slot>,
+    program: ClientId,
+    node: ActorId,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Accounts {
+    pub clients: Clients,
+    pub log: WriteLog,
+    pub history: History,
+    pub nodes: Nodes,
+    pub losses: Losses,
+    pub outages: Outages,
+    pub retries: Arc<Retries>,
+    pub detector: Arc<Detector>,
+    pub samples: imbl::Vector<Sample>,
+    /// The number of deliveries of replies so far.
+    pub batches: u64,
+    /// The fingerprints of the last requests of unnamed clients that were not served.
+    unserved: VecDeque<(u64, ClientId)>,
+}
+
+impl Accounts {
+    /// Finds or adds a client that has a name.
+    pub fn named(&mut self, identity: Identity, now: Time) -> Sender {
+        let (client, folded) = self.clients.enter(identity, now);
+        if let Some(folded) = folded {
+            Arc::make_mut(&mut self.detector).forget(folded);
+        }
+        Sender { client, program: client }
+    }
+
+    pub fn simulated(&mut self, actor: ActorId, context: &Context) -> Sender {
+        let identity = match context.user(actor) {
+            Some(UserKind::Workload(_)) => Identity::Workload(actor),
+            _ => Identity::Simulated(actor, context.network.paths().host(actor).name.clone()),
+        };
+        self.named(identity, context.now)
+    }
+
+    /// Returns the client whose request the `first` of a connection repeats, or else a new one.
+    pub fn unnamed(&mut self, conn: ConnId, first: &Request, now: Time) -> Sender {
+        let client = match self.unserved.iter().rfind(|(known, _)| *known == first.fingerprint) {
+            Some(&(_, client)) => client,
+            None => self.named(Identity::Connection(conn), now).client,
+        };
+        Sender { client, ..Sender::UNKNOWN }
+    }
+
+    /// Notes a request that its client may repeat on a new connection.
+    pub fn note_unserved(&mut self, sender: Sender, request: &Request) {
+        if sender.program == ClientId::OTHERS {
+            if self.unserved.len() == UNSERVED_MAX {
+                self.unserved.pop_front();
+            }
+            self.unserved.push_back((request.fingerprint, sender.client));
+        }
+    }
+
+    /// Returns the record of a client that is active now.
+    pub fn active(&mut self, sender: Sender, now: Time) -> &mut ClientRecord {
+        let client = self.clients.get_mut(sender.client);
+        client.last_seen = now;
+        client
+    }
+
+    pub fn count_refusals(&mut self, sender: Sender, kind: Refusal, count: u64, now: Time) {
+        *self.active(sender, now).counts.refusals.entry(kind).or_default() += count;
+    }
+
+    pub fn refuse(&mut self, sender: Sender, refused: Refused, context: &Context) {
+        self.count_refusals(sender, refused.kind, refused.count, context.now);
+        if refused.kind.is_outage() {
+            self.outages.add(sender, refused, &self.nodes, context);
+        }
+    }
+
+    /// Samples a served request if that is due. Returns when the next one is.
+    pub fn sample(&mut self, sender: Sender, node: ActorId, slot: Option<Slot>, at: Time) -> Time {
+        let Sender { client, program } = sender;
+        let mut recent = self.samples.iter().rev().take_while(|old| at < old.at + SAMPLE_INTERVAL);
+        if let Some(last) = recent.find(|old| (old.program, old.node) == (program, node)) {
+            return last.at + SAMPLE_INTERVAL;
+        }
+        if self.samples.len() == SAMPLES_MAX {
+            self.samples.pop_front();
+        }
+        self.samples.push_back(Sample { at, client, slot, program, node });
+        at + SAMPLE_INTERVAL
+    }
+
+    pub fn memory_bytes(&self) -> usize {
+        let loss_bytes = |loss: &Loss| size_of::<Loss>() + size_of_val(&loss.examples[..]);
+        self.log.memory_bytes()
+            + self.history.memory_bytes()
+            + self.outages.memory_bytes()
+            + self.retries.memory_bytes()
+            + self.losses.iter().map(loss_bytes).sum::<usize>()
+            + self.samples.len() * size_of::<Sample>()
+            + self.clients.iter().count() * size_of::<ClientRecord>()
+    }
+}
