@@ -109,7 +109,9 @@ pub fn reports(world: &World) -> Vec<ClientReport> {
             ..ClientReport::of(client)
         })
     };
-    record.clients().filter(|client| client.is_real()).filter_map(report).collect()
+    // The others can have a finding without any count, such as an endless wait for HELLO.
+    let known = record.clients().filter(|client| client.is_real() && client.id != ClientId::OTHERS);
+    known.chain([record.client(ClientId::OTHERS)]).filter_map(report).collect()
 }
 
 /// The name of a client, or a description of one that has none.
