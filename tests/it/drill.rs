@@ -15,7 +15,8 @@ use crate::cli::{code, folder, hashslot, text};
 fn a_program_gets_the_address_and_is_quoted_when_it_ends() {
     let script = r#"[ "$0 $0" = "$REDIS_URL redis://$HASHSLOT_HOST:$HASHSLOT_PORT" ] &&
         printf 'same \033[2J' >&2; exit 7"#;
-    let args = ["drill", "--patience=1h", "--", "sh", "-c", script, "redis://{host}:{port}"];
+    let args =
+        ["drill", "--recovery-timeout=1h", "--", "sh", "-c", script, "redis://{host}:{port}"];
     let output = hashslot(&folder("drill-ends"), &args, "");
     let printed = text(&output.stdout);
     for part in ["ended too early (exit status: 7)", "| same \u{fffd}[2J", "12 not run"] {
@@ -32,7 +33,7 @@ fn bad_arguments_are_explained_and_no_foreign_file_is_replaced() {
         ("drill", "COMMAND"),
         ("drill --only asks -- true", "lost-reply"),
         ("drill --only ASK --skip ask -- true", "no situation"),
-        ("drill --patience 0s -- true", "1s to 1h"),
+        ("drill --recovery-timeout 0s -- true", "1s to 1h"),
         ("drill --only ask -- ./missing", "cannot be started"),
         ("drill --out . -- true", "is not the log of a drill"),
     ] {
@@ -50,7 +51,7 @@ fn a_signal_leaves_no_descendant() {
         let script =
             format!("{launcher} sh -c 'trap \"\" TERM; sleep 600 & echo >&3; wait' & wait");
         let mut drill = Command::new("sh")
-            .args(["-c", "exec \"$0\" drill --only ask --patience 1h -- sh -c \"$1\" 3>&1"])
+            .args(["-c", "exec \"$0\" drill --jobs 1 --recovery-timeout 1h -- sh -c \"$1\" 3>&1"])
             .arg(binary())
             .arg(script)
             .stdout(Stdio::piped())

@@ -12,7 +12,7 @@ use client::Client;
 pub use client::write_with_redis_rs;
 
 /// The programs only SET single keys, so they never get TRYAGAIN.
-const OPTIONS: [&str; 4] = ["--skip", "tryagain", "--patience", "20s"];
+const OPTIONS: [&str; 4] = ["--skip", "tryagain", "--recovery-timeout", "20s"];
 
 /// Regenerates the table. Extra clients are given as `NAME=COMMAND`.
 pub fn run(further: &[String]) -> io::Result<()> {

@@ -63,8 +63,8 @@ pub struct DrillArgs {
     #[arg(hide_possible_values = true, ignore_case = true)]
     skip: Vec<String>,
     /// How long the program may take to connect, and to recover
-    #[arg(long, value_name = "SPAN", default_value = "10s", value_parser = patience)]
-    patience: SimDuration,
+    #[arg(long, value_name = "SPAN", default_value = "10s", value_parser = parse_timeout)]
+    recovery_timeout: SimDuration,
     /// Also fail on findings that say "probably"
     #[arg(long)]
     strict: bool,
@@ -91,7 +91,7 @@ pub struct DrillArgs {
     command: Vec<OsString>,
 }
 
-fn patience(text: &str) -> Result<SimDuration, &'static str> {
+fn parse_timeout(text: &str) -> Result<SimDuration, &'static str> {
     let allowed = SimDuration::from_secs(1)..=SimDuration::from_secs(3_600);
     text.parse().ok().filter(|span| allowed.contains(span)).ok_or("write 1s to 1h, as in 30s")
 }

@@ -12,11 +12,11 @@ use super::report::Verdict;
 pub enum Problem {
     NeverConnected {
         seed: Port,
-        patience: SimDuration,
+        timeout: SimDuration,
     },
     /// It connected, but sends no command with a key, or has stopped before the fault.
     Idle {
-        patience: SimDuration,
+        timeout: SimDuration,
     },
     /// It exited before the fault, or successfully.
     Ended {
@@ -35,7 +35,7 @@ pub enum Problem {
     /// It has not recovered, and waits for nothing.
     StaysOut {
         owner: Port,
-        patience: SimDuration,
+        timeout: SimDuration,
     },
     /// Its commands cannot meet the situation. The text says which would.
     NotReached(&'static str),
@@ -62,15 +62,15 @@ impl Problem {
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Problem::NeverConnected { seed, patience } => write!(
+            Problem::NeverConnected { seed, timeout } => write!(
                 f,
-                "The program did not connect to {HOST}:{seed} within {patience}. Read the port \
+                "The program did not connect to {HOST}:{seed} within {timeout}. Read the port \
                  from HASHSLOT_PORT, or pass {{port}} as an argument. For a fixed port, use \
-                 --first-port. For a slow start, raise --patience."
+                 --first-port. For a slow start, raise --recovery-timeout."
             ),
-            Problem::Idle { patience } => write!(
+            Problem::Idle { timeout } => write!(
                 f,
-                "The program connected, but sent no command with a key for {patience}, although \
+                "The program connected, but sent no command with a key for {timeout}, although \
                  the cluster was healthy. It hangs or has finished. Send commands in a loop, and \
                  check that it reads each reply completely and no further."
             ),
@@ -106,12 +106,12 @@ impl fmt::Display for Problem {
             Problem::Waits(node) => {
                 write!(f, "The program hangs: it still waits for a reply from {node}.")
             }
-            Problem::StaysOut { owner, patience } => write!(
+            Problem::StaysOut { owner, timeout } => write!(
                 f,
-                "The program did not recover: {patience} after the cluster was back, {owner} had \
+                "The program did not recover: {timeout} after the cluster was back, {owner} had \
                  served none of its requests. After a connection error or a timeout, close the \
                  connection and load CLUSTER SLOTS again, from any known node that answers. If \
-                 the program is only slow, raise --patience."
+                 the program is only slow, raise --recovery-timeout."
             ),
             Problem::NotReached(need) => {
                 write!(f, "The program did not meet this situation. To test it, {need}.")

@@ -104,18 +104,18 @@ impl Trial<'_> {
     }
 
     fn warm_up(&mut self, shards: &[Shard]) -> Result<(), Halt> {
-        let (seed, patience) = (self.cluster.seed, self.args.patience);
-        self.expect(Problem::NeverConnected { seed, patience }, |trial| {
+        let (seed, timeout) = (self.cluster.seed, self.args.recovery_timeout);
+        self.expect(Problem::NeverConnected { seed, timeout }, |trial| {
             trial.traffic.has_connected
         })?;
         let replies = |trial: &Trial| {
             let counts = trial.counts();
             counts.served + counts.moved + counts.refused()
         };
-        self.expect(Problem::Idle { patience }, |trial| replies(trial) > 0)?;
+        self.expect(Problem::Idle { timeout }, |trial| replies(trial) > 0)?;
         self.wait(WARM_UP)?;
         let before = replies(self);
-        self.expect(Problem::Idle { patience }, |trial| replies(trial) > before)?;
+        self.expect(Problem::Idle { timeout }, |trial| replies(trial) > before)?;
         for shard in shards {
             self.expect_routed(&shard.slots, shard.master, Time::ZERO)?;
         }
@@ -189,7 +189,7 @@ impl Trial<'_> {
 
     /// Waits for something that the program must do.
     pub fn expect(&mut self, or: Problem, holds: impl Fn(&Trial) -> bool) -> Result<(), Halt> {
-        self.within(self.args.patience, holds)?.then_some(()).ok_or(or.into())
+        self.within(self.args.recovery_timeout, holds)?.then_some(()).ok_or(or.into())
     }
 
     /// Waits for something that the cluster does by itself.
@@ -221,10 +221,10 @@ impl Trial<'_> {
 
     /// Marks the cluster as back, and waits until the program is served in `slots`, or in any.
     pub fn expect_served(&mut self, slots: Option<&SlotSet>, owner: Port) -> Result<(), Halt> {
-        let (back, patience) = (self.now(), self.args.patience);
+        let (back, timeout) = (self.now(), self.args.recovery_timeout);
         self.timeline.cluster_back = Some(back);
         let served = |trial: &Trial| trial.record().first_served(Scope::Real, slots, back);
-        if !self.within(patience, |trial| served(trial).is_some())? {
+        if !self.within(timeout, |trial| served(trial).is_some())? {
             // Give a wait that the fault began the time to count as a missing timeout.
             let waits = self.record().connections().filter_map(|open| open.waiting_since);
             if let Some(since) = waits.min().filter(|&since| since <= back) {
@@ -240,7 +240,7 @@ impl Trial<'_> {
         Err(Halt::Program(
             match mistakes.iter().find(|mistake| mistake.kind == MistakeKind::NoTimeout) {
                 Some(wait) if wait.last_at == self.now() => Problem::Waits(wait.node),
-                _ => Problem::StaysOut { owner, patience },
+                _ => Problem::StaysOut { owner, timeout },
             },
         ))
     }
