@@ -18,6 +18,7 @@ use crate::actor::UserKind;
 
 const SAMPLES_MAX: usize = 16_384;
 const SAMPLE_INTERVAL: SimDuration = SimDuration::from_millis(20);
+const THROTTLED_MAX: usize = 256;
 const UNSERVED_MAX: usize = 16;
 
 /// A served request.
@@ -26,8 +27,6 @@ pub(super) struct Sample {
     pub at: Time,
     pub client: ClientId,
     pub slot: Option<Slot>,
-    program: ClientId,
-    node: ActorId,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -41,6 +40,8 @@ pub(super) struct Accounts {
     pub retries: Arc<Retries>,
     pub detector: Arc<Detector>,
     pub samples: imbl::Vector<Sample>,
+    /// When a program that was just sampled on a node is due again.
+    next_samples: Vec<((ClientId, ActorId), Time)>,
     /// The number of deliveries of replies so far.
     pub batches: u64,
     /// The fingerprints of the last requests of unnamed clients that were not served.
@@ -85,6 +86,7 @@ impl Accounts {
     }
 
     /// Returns the record of a client that is active now.
+    #[inline(always)]
     pub fn active(&mut self, sender: Sender, now: Time) -> &mut ClientRecord {
         let client = self.clients.get_mut(sender.client);
         client.last_seen = now;
@@ -105,14 +107,18 @@ impl Accounts {
     /// Samples a served request if that is due. Returns when the next one is.
     pub fn sample(&mut self, sender: Sender, node: ActorId, slot: Option<Slot>, at: Time) -> Time {
         let Sender { client, program } = sender;
-        let mut recent = self.samples.iter().rev().take_while(|old| at < old.at + SAMPLE_INTERVAL);
-        if let Some(last) = recent.find(|old| (old.program, old.node) == (program, node)) {
-            return last.at + SAMPLE_INTERVAL;
+        self.next_samples.retain(|&(_, due)| at < due);
+        if let Some(&(_, due)) = self.next_samples.iter().find(|(of, _)| *of == (program, node)) {
+            return due;
         }
+        if self.next_samples.len() == THROTTLED_MAX {
+            self.next_samples.remove(0);
+        }
+        self.next_samples.push(((program, node), at + SAMPLE_INTERVAL));
         if self.samples.len() == SAMPLES_MAX {
             self.samples.pop_front();
         }
-        self.samples.push_back(Sample { at, client, slot, program, node });
+        self.samples.push_back(Sample { at, client, slot });
         at + SAMPLE_INTERVAL
     }
 

@@ -91,13 +91,23 @@ impl Accounts {
         }
         let mut survey = Survey::new(context, &self.nodes, replaced);
         let mut log = std::mem::take(&mut self.log);
+        let dropped = self.losses.list.iter().filter(|(_, loss)| loss.how == LossKind::SlotTaken);
+        let dropped: Vec<LossId> = dropped.map(|(id, _)| *id).collect();
+        if !dropped.is_empty() {
+            log.iter().for_each(|write| survey.note_recreation(write, &self.history));
+        }
         log.revise(&mut |write| match write.loss {
             None => self.judge(write, &mut survey, trigger, context),
-            Some(_) => survey.is_recovered(write, &self.history).then(|| {
+            Some(id) => {
+                let position = match survey.is_recovered(write, &self.history) {
+                    true => write.position,
+                    false if dropped.contains(&id) => survey.undropped(write, &self.history)?,
+                    false => return None,
+                };
                 self.losses.withdraw(write);
                 self.clients.get_mut(write.client).counts.lost -= write.weight;
-                Write { loss: None, ..*write }
-            }),
+                Some(Write { position, loss: None, ..*write })
+            }
         });
         self.log = log;
     }

@@ -140,6 +140,13 @@ impl Clients {
     }
 
     fn index(&self, id: ClientId) -> usize {
+        // The IDs of the newest clients are consecutive.
+        let age = self.next_id.wrapping_sub(id.0) as usize;
+        if let Some(index) = (self.list.len() - 1).checked_sub(age)
+            && self.list[index].id == id
+        {
+            return index;
+        }
         self.list.binary_search_by_key(&id, |client| client.id).unwrap_or(self.list.len() - 1)
     }
 
@@ -147,8 +154,9 @@ impl Clients {
         &self.list[self.index(id)]
     }
 
+    #[inline(always)]
     pub fn get_mut(&mut self, id: ClientId) -> &mut ClientRecord {
-        if self.list.get(self.cursor).is_none_or(|client| client.id != id) {
+        if self.cursor >= self.list.len() || self.list[self.cursor].id != id {
             self.cursor = self.index(id);
         }
         &mut self.list[self.cursor]

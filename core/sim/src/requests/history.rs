@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use hashslot_store::HistoryPosition;
-use imbl::OrdMap;
+use imbl::{OrdMap, OrdSet};
 
 use super::write_log::{Write, WriteLog};
 
@@ -30,6 +30,8 @@ pub(super) struct History {
     /// The moves by the hash of the key, oldest first.
     moves: OrdMap<u64, Vec<Move>>,
     new_moves: usize,
+    /// The branch and depth of the removals that reached neither the replicas nor the AOF.
+    unlogged: OrdSet<(u64, u64)>,
 }
 
 impl History {
@@ -56,6 +58,10 @@ impl History {
 
     pub fn add_removal(&mut self, key: u64, at: HistoryPosition) {
         self.add(key, Move::Removal { at });
+    }
+
+    pub fn mark_unlogged(&mut self, removal: HistoryPosition) {
+        self.unlogged.insert((removal.branch, removal.depth));
     }
 
     fn add(&mut self, key: u64, step: Move) {
@@ -121,6 +127,21 @@ impl History {
         false
     }
 
+    /// The last move of a write's key before `position`, if that is an unlogged removal.
+    pub fn unlogged_removal(
+        &self,
+        position: HistoryPosition,
+        write: &Write,
+    ) -> Option<HistoryPosition> {
+        self.moves_of(write.key?.hash).iter().rev().find_map(|step| match *step {
+            Move::Removal { at } if self.descends(position, at) => {
+                Some(self.unlogged.contains(&(at.branch, at.depth)).then_some(at))
+            }
+            Move::Import { at, .. } if self.descends(position, at) => Some(None),
+            _ => None,
+        })?
+    }
+
     pub fn needs_compaction(&self) -> bool {
         self.new_moves > MOVES_MAX
     }
@@ -151,6 +172,7 @@ impl History {
             })
         });
         (self.moves, self.new_moves) = (kept, 0);
+        self.unlogged.clear();
     }
 
     pub fn memory_bytes(&self) -> usize {

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hashslot_base::{ActorId, Addr, ConnId, EventId, NodeId, Time};
-use hashslot_node::{Activity, Fact, Input, Packet, Reassignment, Service, Signal};
+use hashslot_node::{Activity, Fact, Input, Packet, Profile, Reassignment, Service, Signal};
 use hashslot_store::{Args, Keyspace, Reply};
 
 use super::accounts::Accounts;
@@ -30,7 +30,9 @@ pub(crate) enum NodeChange {
     /// A Sentinel has confirmed the promotion of this replica.
     Elected(Addr),
     Follows(NodeId),
-    Discards(LossKind),
+    Synchronized,
+    Demoted,
+    DroppedKeys,
     State,
     MigrationBegan,
     MigrationEnded,
@@ -45,11 +47,11 @@ impl NodeChange {
                 NodeChange::Elected(alert.about?)
             }
             Fact::SyncAsked { of, .. } => NodeChange::Follows(*of),
-            Fact::BecameReplica { .. }
-            | Fact::Reassigned { .. }
-            | Fact::FullSyncDone { .. }
-            | Fact::NodeReset { .. } => NodeChange::Discards(LossKind::Demotion),
-            Fact::KeysDropped { .. } => NodeChange::Discards(LossKind::SlotTaken),
+            Fact::BecameReplica { .. } | Fact::Reassigned { .. } | Fact::NodeReset { .. } => {
+                NodeChange::Demoted
+            }
+            Fact::FullSyncDone { .. } | Fact::PartialSyncDone { .. } => NodeChange::Synchronized,
+            Fact::KeysDropped { .. } => NodeChange::DroppedKeys,
             Fact::StateChanged { .. } => NodeChange::State,
             Fact::MigrationStarted { .. } | Fact::SlotsLeaving { .. } => NodeChange::MigrationBegan,
             Fact::KeysMigrated { .. } => NodeChange::MigrationEnded,
@@ -160,6 +162,7 @@ impl World {
                     audit = audit.or(replaces.then_some((LossKind::SlotTaken, None)));
                 }
                 Activity::Removed { keys, at } => {
+                    accounts.nodes.get_mut(node).removal = *at;
                     keys.iter().for_each(|key| accounts.history.add_removal(key_hash(key), *at));
                 }
                 Activity::Reloaded(old) => audit = Some((LossKind::Restart, Some((node, &**old)))),
@@ -177,18 +180,7 @@ impl World {
         let (nodes, audits) = (&mut accounts.nodes, accounts.losses.audits);
         let how = match change {
             NodeChange::Promoted(of) => {
-                let notes = nodes.get_mut(node);
-                (notes.promotion, notes.elected, notes.left_by) = (Some(event), None, None);
-                let followed = notes.followed.take();
-                if let Some(old) = followed {
-                    nodes.get_mut(old).left_by = Some(node);
-                }
-                let old = followed.or_else(|| context.node_known_as(of?));
-                if let Some((old, new)) =
-                    old.and_then(|old| context.port(old).zip(context.port(node)))
-                {
-                    Arc::make_mut(&mut accounts.detector).on_failover(context.now, old, new);
-                }
+                accounts.note_promotion(node, of, event, &context);
                 Some(LossKind::Promotion)
             }
             NodeChange::Elected(addr) => {
@@ -206,7 +198,20 @@ impl World {
                 nodes.get_mut(node).state_change = Some(event);
                 return;
             }
-            NodeChange::Discards(how) => Some(how),
+            NodeChange::Synchronized => match nodes.get_mut(node).master_restart.take() {
+                Some(restart) => {
+                    return accounts.audit((LossKind::Restart, Some(restart)), None, &context);
+                }
+                None => Some(LossKind::Demotion),
+            },
+            NodeChange::Demoted => Some(LossKind::Demotion),
+            NodeChange::DroppedKeys => {
+                let version = context.server(node).map(|server| server.node.version());
+                if version.is_some_and(|version| !Profile::of(version).lost_keys_are_told) {
+                    accounts.history.mark_unlogged(nodes.get(node).removal);
+                }
+                Some(LossKind::SlotTaken)
+            }
             NodeChange::MigrationBegan => {
                 nodes.get_mut(node).audits_at_migration = audits;
                 None
@@ -230,7 +235,10 @@ impl World {
         let (_, accounts, context) = self.recorder();
         let notes = accounts.nodes.get_mut(node);
         notes.stop = Some(event);
-        if notes.left_by.is_some() {
+        if notes.master_restart.is_some() {
+            let trigger = (LossKind::Restart, notes.master_restart);
+            accounts.audit(trigger, None, &context);
+        } else if notes.left_by.is_some() {
             accounts.audit((LossKind::Promotion, Some(event)), None, &context);
         }
     }
@@ -238,6 +246,10 @@ impl World {
     /// Observes that the step `cause` has replaced a process whose dataset was `old`.
     pub(crate) fn observe_restart(&mut self, node: ActorId, old: &Keyspace, cause: EventId) {
         let (_, accounts, context) = self.recorder();
+        let id = context.server(node).map(|server| server.node.known_as());
+        for (replica, _) in context.servers().filter(|(_, server)| server.node.master() == id) {
+            accounts.nodes.get_mut(replica).master_restart = Some(cause);
+        }
         let notes = accounts.nodes.get_mut(node);
         (notes.left_by, notes.state_change) = (None, Some(cause));
         accounts.audit((LossKind::Restart, Some(cause)), Some((node, old)), &context);
@@ -283,5 +295,27 @@ impl World {
         let sender = accounts.simulated(workload, &context);
         let (node, slot) = (context.node_at(node), Some(key_slot(key)));
         accounts.refuse(sender, Refused { kind, node, slot, since, count }, &context);
+    }
+}
+
+impl Accounts {
+    fn note_promotion(
+        &mut self,
+        node: ActorId,
+        of: Option<NodeId>,
+        event: EventId,
+        context: &Context,
+    ) {
+        let notes = self.nodes.get_mut(node);
+        (notes.promotion, notes.elected, notes.left_by) = (Some(event), None, None);
+        notes.master_restart = None;
+        let followed = notes.followed.take();
+        if let Some(old) = followed {
+            self.nodes.get_mut(old).left_by = Some(node);
+        }
+        let old = followed.or_else(|| context.node_known_as(of?));
+        if let Some((old, new)) = old.and_then(|old| context.port(old).zip(context.port(node))) {
+            Arc::make_mut(&mut self.detector).on_failover(context.now, old, new);
+        }
     }
 }

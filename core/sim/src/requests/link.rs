@@ -59,7 +59,7 @@ pub(super) struct Link {
     /// The commands of a real client that the node has not processed.
     unread: VecDeque<Option<Request>>,
     blocked: Option<Undelivered>,
-    undelivered: VecDeque<Undelivered>,
+    undelivered: Vec<Undelivered>,
     received_bytes: u64,
     sample_due: Time,
     /// The time of its last cumulative write that repeated none, while others were in doubt.
@@ -83,13 +83,14 @@ impl Link {
             reader: RequestReader::default(),
             unread: VecDeque::new(),
             blocked: None,
-            undelivered: VecDeque::new(),
+            undelivered: Vec::new(),
             received_bytes: 0,
             sample_due: Time::ZERO,
             moved_on_at: Time::ZERO,
         }
     }
 
+    #[inline(always)]
     fn sender(&self) -> Sender {
         self.sender.unwrap_or(Sender::UNKNOWN)
     }
@@ -117,6 +118,7 @@ impl Link {
         }
     }
 
+    #[inline(always)]
     fn observe(&self, what: Seen, accounts: &mut Accounts, at: Time) {
         if self.is_real {
             let Sender { client, program } = self.sender();
@@ -135,11 +137,16 @@ impl Link {
         context: &Context,
     ) {
         self.was_read = true;
-        self.unread.pop_front();
+        if !self.unread.is_empty() {
+            self.unread.pop_front();
+        }
         let is_error = end.is_some_and(|end| end.error.is_some());
         let mut command = Undelivered {
             reply_end: 0,
-            request: spec.and_then(|spec| self.reader.read(spec, args, is_error)),
+            request: match spec {
+                Some(spec) => self.reader.read(spec, args, is_error),
+                None => None,
+            },
             answer: Answer::Served,
             is_asking,
             is_map: false,
@@ -168,6 +175,7 @@ impl Link {
         }
     }
 
+    #[inline(always)]
     fn complete(
         &mut self,
         mut command: Undelivered,
@@ -209,7 +217,7 @@ impl Link {
             Some(_) if self.is_closed => self.count_unknown(&command, accounts, context.now),
             Some(reply_end) => {
                 command.reply_end = reply_end;
-                self.undelivered.push_back(command);
+                self.undelivered.push(command);
             }
         }
     }
@@ -283,14 +291,17 @@ impl Link {
         self.received_bytes += len as u64;
         accounts.batches += 1;
         let mut queue = std::mem::take(&mut self.undelivered);
-        while let Some(command) = queue.front_mut()
-            && command.reply_end <= self.received_bytes
-        {
-            self.deliver(command, accounts, context);
-            queue.pop_front();
+        let (commands, mut count) = (queue.as_mut_slice(), 0);
+        while count < commands.len() && commands[count].reply_end <= self.received_bytes {
+            self.deliver(&mut commands[count], accounts, context);
+            count += 1;
+        }
+        match count == queue.len() {
+            true => queue.clear(),
+            false => drop(queue.drain(..count)),
         }
         if queue.is_empty() && queue.capacity() > IDLE_CAPACITY {
-            queue = VecDeque::new();
+            queue = Vec::new();
         }
         self.undelivered = queue;
         if self.waiting_since.is_some() {

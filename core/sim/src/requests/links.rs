@@ -31,7 +31,7 @@ pub struct Connection {
 pub(super) struct Links {
     list: Vec<Link>,
     /// The index in `list` for both ends of each link, but not for a client's end that is closed.
-    index: BTreeMap<End, usize>,
+    index: BTreeMap<u64, usize>,
     /// The index of the last lookup: a command and its reply use the same link.
     cursor: Option<usize>,
     /// The nodes' ends of the links that were closed with commands unread, oldest first.
@@ -39,6 +39,11 @@ pub(super) struct Links {
     /// The last closed connections of real clients.
     closed: VecDeque<(ConnId, ClientId)>,
     external: Option<ActorId>,
+}
+
+#[inline(always)]
+fn key((actor, conn): End) -> u64 {
+    u64::from(actor.0) << 32 | u64::from(conn.0)
 }
 
 fn far_end(link: &Link) -> Option<End> {
@@ -51,22 +56,25 @@ impl Links {
             self.external = Some(link.near.0);
         }
         self.remove(link.near);
-        self.index.insert(link.near, self.list.len());
+        self.index.insert(key(link.near), self.list.len());
         self.list.push(link);
     }
 
     pub fn accept(&mut self, near: End, conn: ConnId) {
-        if let Some(&index) = self.index.get(&near) {
+        if let Some(&index) = self.index.get(&key(near)) {
             self.list[index].accepted = Some(conn);
-            self.index.insert((self.list[index].node, conn), index);
+            self.index.insert(key((self.list[index].node, conn)), index);
         }
     }
 
     pub fn get_mut(&mut self, end: End) -> Option<&mut Link> {
-        let last = self.cursor.map(|index| &self.list[index]);
-        if last.is_none_or(|link| link.is_closed || link.near != end && far_end(link) != Some(end))
-        {
-            self.cursor = self.index.get(&end).copied();
+        let is_current = self.cursor.is_some_and(|index| {
+            let link = &self.list[index];
+            matches!(link.accepted, Some(conn) if key((link.node, conn)) == key(end))
+                || !link.is_closed && key(link.near) == key(end)
+        });
+        if !is_current {
+            self.cursor = self.index.get(&key(end)).copied();
         }
         Some(&mut self.list[self.cursor?])
     }
@@ -82,7 +90,7 @@ impl Links {
             self.closed.push_back((near.1, sender.client));
         }
         let Some(far) = far else { return self.remove(near) };
-        self.index.remove(&near);
+        self.index.remove(&key(near));
         self.abandoned.push_back(far);
         if self.abandoned.len() > ABANDONED_MAX
             && let Some(oldest) = self.abandoned.pop_front()
@@ -92,16 +100,16 @@ impl Links {
     }
 
     fn remove(&mut self, end: End) {
-        let Some(&index) = self.index.get(&end) else { return };
+        let Some(&index) = self.index.get(&key(end)) else { return };
         let removed = self.list.swap_remove(index);
         for end in [removed.near].into_iter().chain(far_end(&removed)) {
-            if self.index.get(&end) == Some(&index) {
-                self.index.remove(&end);
+            if self.index.get(&key(end)) == Some(&index) {
+                self.index.remove(&key(end));
             }
         }
         if let Some(moved) = self.list.get(index) {
             let near = (!moved.is_closed).then_some(moved.near);
-            self.index.extend(near.into_iter().chain(far_end(moved)).map(|end| (end, index)));
+            self.index.extend(near.into_iter().chain(far_end(moved)).map(|end| (key(end), index)));
         }
         self.cursor = None;
     }
@@ -112,16 +120,18 @@ impl Links {
 
     /// The open connections of real clients, by ID.
     pub fn external(&self) -> impl Iterator<Item = Connection> {
-        let ends = self.index.iter().filter(|((actor, _), _)| Some(*actor) == self.external);
-        ends.map(|(&(_, conn), &index)| {
-            let Link { sender, port, waiting_since, .. } = self.list[index];
+        let ends = self.index.iter().filter(|&(&end, &index)| {
+            self.list[index].is_real && end == key(self.list[index].near)
+        });
+        ends.map(|(_, &index)| {
+            let Link { near: (_, conn), sender, port, waiting_since, .. } = self.list[index];
             let client = sender.map_or(ClientId::OTHERS, |sender| sender.client);
             Connection { conn, client, node: port, waiting_since }
         })
     }
 
     pub fn client_of(&self, conn: ConnId) -> Option<ClientId> {
-        match self.index.get(&(self.external?, conn)) {
+        match self.index.get(&key((self.external?, conn))) {
             Some(&index) => self.list[index].sender.map(|sender| sender.client),
             None => self.closed.iter().find(|(known, _)| *known == conn).map(|(_, client)| *client),
         }

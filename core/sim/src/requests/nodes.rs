@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use hashslot_base::{ActorId, EventId, NodeId, Time};
 use hashslot_node::Role;
+use hashslot_store::HistoryPosition;
 
 use super::clients::Sender;
 use crate::actor::{Actor, Process, Server, UserKind};
@@ -90,6 +91,10 @@ pub(super) struct NodeNotes {
     pub left_by: Option<ActorId>,
     /// The master that the Sentinels have last chosen for its group.
     pub elected: Option<ActorId>,
+    /// The restart of its master, until this replica has synchronized with the new process.
+    pub master_restart: Option<EventId>,
+    /// The position at which keys last left it.
+    pub removal: HistoryPosition,
     pub promotion: Option<EventId>,
     /// The event that last ended or paused the process.
     pub stop: Option<EventId>,

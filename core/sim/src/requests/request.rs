@@ -33,6 +33,7 @@ impl KeyName {
     }
 
     /// The key; `None` if only its start is known.
+    #[inline]
     pub fn whole(&self) -> Option<&[u8]> {
         self.start.get(..usize::from(self.len))
     }
@@ -93,12 +94,16 @@ impl Request {
             return None;
         }
         let mut digest = Digest::new();
-        for arg in args {
-            digest.bytes(arg);
+        let key = key.map(|key| KeyName::new(key));
+        for (index, arg) in args.iter().enumerate() {
+            match &key {
+                Some(key) if index == 1 && spec.keys.first == 1 => digest.word(key.hash),
+                _ => digest.bytes(arg),
+            }
         }
         Some(Request {
             command: spec.name,
-            key: key.map(|key| KeyName::new(key)),
+            key,
             is_write: spec.is_write(),
             fingerprint: digest.value(),
             queues_cumulative: false,
@@ -135,6 +140,7 @@ pub(super) enum RequestReader {
 
 impl RequestReader {
     /// Returns the request that a command completes.
+    #[inline(always)]
     pub fn read(&mut self, spec: &Spec, args: &[Bytes], is_error: bool) -> Option<Request> {
         if matches!(spec.group, Group::Transactions | Group::Connection) {
             match (spec.name, &*self) {

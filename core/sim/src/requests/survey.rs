@@ -2,14 +2,15 @@
 //!
 //! A master's data survives, also while it is down, except for slots that another master claims
 //! with a greater config epoch, and unless it has a successor. A master need not own a slot to keep
-//! its keys, as during a migration. A replica's data counts only if it has no master to replace it.
+//! its keys, as during a migration. A replica's data counts only if it has no master to replace it,
+//! or while it runs and has not synchronized with its restarted master.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_base::{ActorId, Slot, SlotSet, Time};
 use hashslot_node::Node;
-use hashslot_store::Keyspace;
+use hashslot_store::{HistoryPosition, Keyspace};
 
 use super::history::History;
 use super::nodes::{Context, Nodes};
@@ -51,12 +52,14 @@ impl Dataset<'_> {
 
 pub(super) struct Survey<'a> {
     datasets: Vec<Dataset<'a>>,
-    /// For each node, the master that now stands for it outside a cluster.
+    /// For each node, the master that now stands for it.
     masters: BTreeMap<ActorId, ActorId>,
     /// For each branch, the dataset that kept its last write. It is tried first.
     hints: BTreeMap<u64, usize>,
     /// The hashes of the keys in a slot of a dataset, for keys that are known only by their start.
     hashes: BTreeMap<(usize, Slot), BTreeSet<u64>>,
+    /// The removals after which their key was written: its hash, the branch and the depth.
+    recreated: BTreeSet<(u64, u64, u64)>,
 }
 
 impl<'a> Survey<'a> {
@@ -76,9 +79,20 @@ impl<'a> Survey<'a> {
             let master = master.map(|top| nodes.successor(top, context).unwrap_or(top));
             masters.extend(master.map(|master| (actor, master)));
             let (mut survives, mut taken) = (master.is_none_or(|top| top == actor), SlotSet::EMPTY);
+            survives |= !node.is_master()
+                && nodes.get(actor).master_restart.is_some()
+                && !context.has_ended(actor);
             if node.is_master() && !node.own_slots().is_empty() {
                 taken = node.own_slots().common_with(&claimed);
                 survives = taken.len() < node.own_slots().len();
+                let has_taken = |data: &&Dataset| {
+                    !survives
+                        && taken
+                            .iter()
+                            .next()
+                            .is_some_and(|slot| data.node.own_slots().contains(slot))
+                };
+                masters.extend(datasets.iter().find(has_taken).map(|heir| (actor, heir.actor)));
                 claimed = claimed.with(node.own_slots());
             }
             let keyspace = node.keyspace();
@@ -88,10 +102,16 @@ impl<'a> Survey<'a> {
                 datasets.push(Dataset { actor, node, keyspace, clock, survives: false, taken });
             }
         }
-        Survey { datasets, masters, hints: BTreeMap::new(), hashes: BTreeMap::new() }
+        Survey {
+            datasets,
+            masters,
+            hints: BTreeMap::new(),
+            hashes: BTreeMap::new(),
+            recreated: BTreeSet::new(),
+        }
     }
 
-    /// The masters that keep whatever they write.
+    /// The nodes that keep whatever they write.
     pub fn undisputed(&self) -> Vec<ActorId> {
         let whole = self.datasets.iter().filter(|data| data.survives && data.taken.is_empty());
         whole.map(|data| data.actor).collect()
@@ -102,10 +122,13 @@ impl<'a> Survey<'a> {
         let keeps = |data: &Dataset| data.keeps(write) && holds(data);
         let hint = self.hints.entry(write.position.branch).or_default();
         let mut order = std::iter::once(*hint).chain(0..self.datasets.len());
-        if let Some(index) = order.find(|&index| keeps(&self.datasets[index])) {
+        let keeper = order
+            .find(|&index| self.datasets[index].node.is_master() && keeps(&self.datasets[index]));
+        if let Some(index) = keeper {
             *hint = index;
             return Fate::Kept;
         }
+        let is_on_replica = self.datasets.iter().any(keeps);
         let survivor = self.survivor(write);
         let was_deleted = (0..self.datasets.len()).any(|index| {
             let data = &self.datasets[index];
@@ -123,6 +146,9 @@ impl<'a> Survey<'a> {
                 return Fate::Void;
             }
         }
+        if is_on_replica {
+            return Fate::Kept;
+        }
         Fate::Lost { survivor: survivor.map(|index| self.datasets[index].actor) }
     }
 
@@ -134,6 +160,30 @@ impl<'a> Survey<'a> {
                 && data.node.is_master()
                 && history.holds(data.keyspace.history_position(), write)
                 && (data.serves(write) || self.has_key(index, write))
+        })
+    }
+
+    /// Notes a write that has created its key anew after a removal.
+    pub fn note_recreation(&mut self, write: &Write, history: &History) {
+        if let (Some(key), Some(at)) = (write.key, history.unlogged_removal(write.position, write))
+        {
+            self.recreated.insert((key.hash, at.branch, at.depth));
+        }
+    }
+
+    /// Redis 7.0 drops the keys of a lost slot without telling its replicas or the AOF. Returns the
+    /// position of a master on which the write has come back in that way.
+    pub fn undropped(&mut self, write: &Write, history: &History) -> Option<HistoryPosition> {
+        (0..self.datasets.len()).find_map(|index| {
+            let data = &self.datasets[index];
+            let position = data.keyspace.history_position();
+            let at = history.unlogged_removal(position, write)?;
+            let is_back = data.keeps(write)
+                && data.node.is_master()
+                && !self.recreated.contains(&(write.key?.hash, at.branch, at.depth))
+                && history.holds(HistoryPosition { depth: at.depth - 1, ..at }, write)
+                && self.has_key(index, write);
+            is_back.then_some(position)
         })
     }
 

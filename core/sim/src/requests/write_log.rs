@@ -82,6 +82,14 @@ impl WriteLog {
         }
     }
 
+    pub fn iter(&self) -> impl Iterator<Item = &Write> {
+        self.samples
+            .list
+            .iter()
+            .chain(self.chunks.iter().flat_map(|chunk| chunk.iter()))
+            .chain(&self.newest)
+    }
+
     /// Visits the writes, oldest first, and replaces those for which `revise` returns one. Only
     /// the chunks that change are copied.
     pub fn revise(&mut self, revise: &mut dyn FnMut(&Write) -> Option<Write>) {

@@ -6,7 +6,7 @@ use super::{Run, cluster, port, standalone};
 
 const CUT: &str = "$ run 10ms; $ cut 7000 <-> 7003";
 const FAIL_OVER: &str = "$ kill 7000; $ run until 7003 is master";
-const WIPE: &str = "$ kill 7000; $ restart 7000 empty";
+const WIPE: &str = "$ kill 7000; $ restart 7000 empty; $ run 8s";
 
 fn losses(run: &Run) -> Vec<(LossKind, u64)> {
     run.record().losses().map(|loss| (loss.how, loss.writes)).collect()
@@ -78,9 +78,21 @@ fn a_server_without_replicas_loses_what_its_file_lacks() {
 fn a_loss_is_withdrawn_if_a_replica_brings_the_writes_back() {
     let mut run = Run::new(cluster());
     run.steps(&format!("7000> SET b 1; {CUT}; {WIPE}"));
-    assert_eq!(run.counts().lost, 1);
-    run.steps("7003> CLUSTER FAILOVER TAKEOVER");
+    assert_eq!(run.counts().lost, 0);
+    run.steps("7003> SAVE; $ kill 7003");
+    assert_eq!(losses(&run), [(LossKind::Restart, 1)]);
+    run.steps("$ restart 7003; $ run 10ms; 7003> CLUSTER FAILOVER TAKEOVER");
     assert_eq!((run.counts().lost, losses(&run)), (0, vec![]));
+}
+
+#[test]
+fn a_key_that_was_dropped_with_its_slot_comes_back_with_a_replica() {
+    let mut run = Run::new(cluster());
+    let id = run.session.world().node(port(7002)).unwrap().id();
+    run.steps(&format!("7000> SET b 1; 7002> CLUSTER SETSLOT 3300 NODE {id}; $ run 2s"));
+    assert_eq!(losses(&run), [(LossKind::SlotTaken, 1)]);
+    run.steps("7000> SET bar 1; $ run 10ms; 7003> CLUSTER FAILOVER TAKEOVER; $ run 1s");
+    assert_eq!(losses(&run), []);
 }
 
 #[test]
@@ -102,7 +114,7 @@ fn writes_follow_their_keys_through_a_large_migration() {
         run.send(conn, &format!("MIGRATE 127.0.0.1 7001 \"\" 0 1000 KEYS {}", batch.join(" ")));
         run.steps("$ run 50ms");
     }
-    run.steps(&format!("{WIPE}; $ kill 7001; $ restart 7001 empty"));
+    run.steps(&format!("{WIPE}; $ kill 7001; $ restart 7001 empty; $ run 8s"));
     assert_eq!(losses(&run), [(LossKind::Restart, 10), (LossKind::Restart, 6_990)]);
 }
 

@@ -6,6 +6,7 @@ mod losses;
 mod refusals;
 
 use hashslot_core::base::ConnId;
+use hashslot_core::node::Switch;
 use hashslot_core::sim::session::Budget;
 use hashslot_core::sim::step::{Port, Step};
 use hashslot_core::sim::{ExternalInput, Level, Session, Setup};
@@ -22,8 +23,9 @@ fn cluster() -> Setup {
 }
 
 fn standalone() -> Setup {
-    let setup = Setup { masters: 0, replicas: 0, empty: 2, ..Setup::default() };
-    setup.with_setting("cluster-enabled", "no").unwrap()
+    let mut setup = Setup { masters: 0, replicas: 0, empty: 2, ..Setup::default() };
+    setup.config.cluster_enabled = Switch::No;
+    setup
 }
 
 fn port(number: u16) -> Port {
