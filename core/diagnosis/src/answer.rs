@@ -45,7 +45,10 @@ impl Answer {
     /// Adds a finding on clients, unless it was over before a present fault began.
     fn add(&mut self, mut found: Finding, context: Context) {
         let Some(main) = &self.main else { return self.of_clients.push(found) };
-        if steps(&found).any(|step| steps(main).any(|own| own == step)) {
+        // Of several faults that stop a cluster together, each finding may name another one.
+        let is_same_outage = [main.severity, found.severity] == [Severity::Outage; 2]
+            && matches!(&found.problem, Problem::RequestsFailed(all) if all.has_cluster_down());
+        if is_same_outage || steps(&found).any(|step| steps(main).any(|own| own == step)) {
             if last_seen(&main.problem).is_none() {
                 return self.impact.push(found.problem);
             }

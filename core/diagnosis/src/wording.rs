@@ -77,22 +77,21 @@ fn client(client: &ClientRecord, names: &Names) -> Message {
 
 /// Formats a command of the record of requests: `INCR counter`.
 pub fn command(name: &str, key: Option<KeyName>) -> String {
+    // These commands change keys without naming them.
+    let key = key.filter(|_| !matches!(name, "exec" | "flushall" | "flushdb" | "swapdb"));
     let name = name.to_ascii_uppercase();
     key.map_or_else(|| name.clone(), |key| format!("{name} {key}"))
 }
 
 /// States how the writes of `loss` left the surviving history.
 pub fn loss_reason(loss: &Loss) -> Message {
-    let node = loss.node;
     let peer = loss.survivor.map_or_else(|| message!("another node").to_arg(), |at| at.to_arg());
     match loss.how {
         LossKind::Promotion => message!("This data never reached {peer}, which took over.", peer),
         LossKind::OutdatedMaster => message!("At that time, {peer} had already taken over.", peer),
-        LossKind::Restart => {
-            message!("{node} restarted without this data.", node = loss.survivor.unwrap_or(node))
-        }
+        LossKind::Restart => message!("This data did not survive a restart."),
         LossKind::Demotion => {
-            message!("{node} became a replica of {peer}, which lacks this data.", node, peer)
+            message!("The last node with this data had to copy a master that lacks it.")
         }
         LossKind::SlotTaken => message!("The slot went to {peer} without this data.", peer),
     }

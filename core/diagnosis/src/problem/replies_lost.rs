@@ -53,6 +53,6 @@ impl Rules for RepliesLost {
     fn causes(&self, Context { cluster, subject, past }: Context) -> Option<Vec<usize>> {
         let is_real = cluster.world.requests().client(self.last.client).is_real();
         let from = is_real.then_some(Party::Outside);
-        Some(cause::of_no_delivery(from, subject, &past.before(self.last.at)))
+        Some(cause::of_no_delivery(from, subject, &past.until(self.last.at)))
     }
 }

@@ -100,7 +100,7 @@ fn continues(outage: &Outage, cluster: &Cluster) -> bool {
         Refusal::ClusterDown => member.is_running() && member.is_cluster_down(),
         Refusal::OutOfMemory => member.node().config().memory_max > 0,
         Refusal::NoReplicas => member.node().replica_shortage().is_some(),
-        Refusal::ReadOnly => is_recent && !member.node().is_master(),
+        Refusal::ReadOnly => is_recent && outage.refused() > 1 && !member.node().is_master(),
         Refusal::MasterDown => is_recent && !member.node().replication().is_connected(),
         Refusal::TryAgain => member.node().open_slots().next().is_some(),
         _ => {
@@ -136,6 +136,11 @@ impl RequestsFailed {
     /// The time of the last refusal, if the record has it.
     pub(crate) fn last_at(&self) -> Option<Time> {
         self.outages.iter().map(|outage| outage.last).max()
+    }
+
+    /// Whether a node has answered CLUSTERDOWN.
+    pub(crate) fn has_cluster_down(&self) -> bool {
+        self.refusals.contains_key(&Refusal::ClusterDown)
     }
 
     /// Whether one of the clients is still being refused.

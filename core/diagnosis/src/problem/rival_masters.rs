@@ -49,7 +49,14 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
 
 /// Finds a master that a Sentinel of `observer` lists as a replica, and that Sentinel's master.
 fn rivals<'a>(cluster: &Cluster<'a>, observer: Member) -> Option<(Member<'a>, Member<'a>)> {
-    let master = |id| cluster.current(id).filter(|at| at.is_running() && at.node().is_master());
+    let takes_writes = |member: &Member| {
+        let status = cluster.work_status(*member);
+        let is_refusing = status.loading.is_some()
+            || status.disk_error.is_some()
+            || member.node().replica_shortage().is_some();
+        member.is_running() && member.node().is_master() && !is_refusing
+    };
+    let master = |id| cluster.current(id).filter(takes_writes);
     let is_asked = |member: &Member| {
         member.node().is_sentinel() && (member.port == observer.port || member.knows(observer))
     };

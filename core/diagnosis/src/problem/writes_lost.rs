@@ -25,7 +25,7 @@ pub struct WritesLost {
 /// Finds the last `count_max` events that lost writes in the cluster, newest first.
 pub fn in_record(context: Context, count_max: usize) -> Vec<WritesLost> {
     let Context { cluster, past, .. } = context;
-    let mut groups: Vec<((Port, Option<usize>), Vec<Loss>)> = Vec::new();
+    let mut groups: Vec<(_, Vec<Loss>)> = Vec::new();
     let is_here = |loss: &&Loss| {
         cluster.contains(loss.node) || loss.survivor.is_some_and(|port| cluster.contains(port))
     };
@@ -46,10 +46,9 @@ pub fn in_record(context: Context, count_max: usize) -> Vec<WritesLost> {
 
 /// The trace position of the promotion, restart, demotion or slot assignment behind `loss`.
 fn trigger_of(loss: &Loss, Context { cluster, past, .. }: Context) -> Option<usize> {
-    let (then, node) = (past.until(loss.at), cluster.member(loss.node)?);
     let survivor = loss.survivor.and_then(|port| cluster.member(port));
     let claim = || {
-        then.at(survivor?).own_fact(|fact| {
+        past.until(loss.at).at(survivor?).own_fact(|fact| {
             matches!(
                 fact,
                 Fact::BecameMaster { .. }
@@ -62,11 +61,7 @@ fn trigger_of(loss: &Loss, Context { cluster, past, .. }: Context) -> Option<usi
     let recorded = loss.cause.and_then(|id| past.trace().position(id));
     match loss.how {
         LossKind::Promotion | LossKind::OutdatedMaster => claim().or(recorded),
-        LossKind::Restart => {
-            then.at(node).start_of_process(survivor.unwrap_or(node).actor).or(recorded)
-        }
-        LossKind::Demotion => recorded.or_else(|| then.last_new_role(node)),
-        LossKind::SlotTaken => recorded.or_else(claim),
+        LossKind::Restart | LossKind::Demotion | LossKind::SlotTaken => recorded,
     }
 }
 
@@ -80,6 +75,16 @@ impl WritesLost {
     /// The trace position of the event that lost the writes, unless it was discarded.
     pub(crate) fn trigger(&self) -> Option<usize> {
         self.trigger
+    }
+
+    /// States the loss without its reason, for an answer whose main problem is that reason.
+    pub(crate) fn brief(&self) -> Sentence {
+        sentence!(
+            "problem-writes-lost",
+            "The cluster has lost {writes} of {clients}.",
+            writes = self.writes(),
+            clients = self.clients
+        )
     }
 
     fn writes(&self) -> Message {
@@ -121,8 +126,10 @@ impl Rules for WritesLost {
         let survivor = loss.survivor.and_then(|port| cluster.member(port));
         let earlier = match (loss.how, survivor) {
             (LossKind::Restart, _) => {
-                let restarted = survivor.unwrap_or(subject);
-                past.with_root(past.until(loss.at).at(restarted).stop_of(restarted.actor))
+                let back = past.until(past.trace().get(self.trigger?)?.at).at(subject);
+                let mut actors = cluster.everyone().map(|member| member.actor);
+                let restarted = actors.find(|&actor| back.start_of_process(actor) > self.trigger);
+                past.with_root(restarted.and_then(|actor| back.stop_of(actor)))
             }
             (LossKind::Promotion | LossKind::OutdatedMaster, Some(survivor)) => {
                 let then = past.before(loss.last_acknowledged);

@@ -17,7 +17,7 @@ use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::obstacle::earlier;
 use crate::wording::process_state;
-use crate::{Cause, Loss, Wording, answer, finding, key_count, planner, status};
+use crate::{Cause, Loss, Problem, Wording, answer, finding, key_count, planner, status};
 
 pub use crate::compat::Severity;
 pub use text::timed;
@@ -158,7 +158,7 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
         status: status(&cluster, asked, &names),
         finding: answer.main.map(report),
         other_finding: answer.other.map(report),
-        impact: answer.impact.iter().map(|problem| problem.sentence(Wording::World)).collect(),
+        impact: answer.impact.iter().map(describe_impact).collect(),
         client_findings: answer.of_clients.into_iter().map(report).collect(),
         last_change: change.map_or_else(Vec::new, |at| Reason::chain(session, &names, at)),
     })
@@ -175,6 +175,13 @@ pub fn overview(session: &Session, observers: &[Port], count_max: usize) -> Vec<
         finding: Finding::of(&found, session, &names),
     };
     crate::overview::findings(session, observers, count_max).into_iter().map(describe).collect()
+}
+
+fn describe_impact(problem: &Problem) -> Sentence {
+    match problem {
+        Problem::WritesLost(lost) => lost.brief(),
+        _ => problem.sentence(Wording::World),
+    }
 }
 
 fn status(cluster: &Cluster, member: Member, names: &Names) -> Sentence {

@@ -8,11 +8,13 @@ use super::{Diagnosis, Finding, Obstacle, Outlook, Remedy};
 
 /// The maximum number of output lines for one finding, without its earlier obstacles.
 const LINES_MAX: usize = 7;
+/// The kinds of problems that say nothing about the asked node itself.
+const ABOUT_REQUESTS: [&str; 2] = ["problem-writes-lost", "problem-requests-failed"];
 
 impl Diagnosis {
     /// Renders the diagnosis in English. A finding takes at most seven lines, and two more for each
     /// earlier obstacle. The causes of the node's last state change follow if there is no finding,
-    /// or one that heals by itself and has no advice.
+    /// only one about requests, or one that heals by itself and has no advice.
     pub fn lines(&self) -> Vec<String> {
         self.lines_in(&English)
     }
@@ -34,7 +36,10 @@ impl Diagnosis {
         let is_passing = |finding: &Finding| {
             matches!(finding.outlook, Outlook::Heals(_)) && finding.advice.is_none()
         };
-        if self.finding.as_ref().is_none_or(is_passing) {
+        let is_about_requests = |finding: &Finding| {
+            self.other_finding.is_none() && ABOUT_REQUESTS.contains(&finding.problem.key.as_str())
+        };
+        if self.finding.as_ref().is_none_or(|found| is_passing(found) || is_about_requests(found)) {
             lines.extend(chain_lines(&self.last_change, locale));
         }
         lines
