@@ -14,7 +14,7 @@ use crate::cli::{code, folder, hashslot, text};
 #[test]
 fn a_program_gets_the_address_and_is_quoted_when_it_ends() {
     let script = r#"[ "$0 $0" = "$REDIS_URL redis://$HASHSLOT_HOST:$HASHSLOT_PORT" ] &&
-        printf 'same \033[2J' >&2; exit 7"#;
+        printf 'same \033[2J\n' >&2; seq 20; exit 7"#;
     let args =
         ["drill", "--recovery-timeout=1h", "--", "sh", "-c", script, "redis://{host}:{port}"];
     let output = hashslot(&folder("drill-ends"), &args, "");
@@ -34,7 +34,7 @@ fn bad_arguments_are_explained_and_no_foreign_file_is_replaced() {
         ("drill --only asks -- true", "lost-reply"),
         ("drill --only ASK --skip ask -- true", "no situation"),
         ("drill --recovery-timeout 0s -- true", "1s to 1h"),
-        ("drill --only ask -- ./missing", "cannot be started"),
+        ("drill --only ask ./missing --flag", "Check its path"),
         ("drill --out . -- true", "is not the log of a drill"),
     ] {
         let output = hashslot(&folder, &args.split(' ').collect::<Vec<_>>(), "");

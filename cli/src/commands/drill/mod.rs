@@ -46,12 +46,14 @@ Examples:
   hashslot drill --json --out runs -- ./app       for CI; drop a saved run on the page
 
 Exit codes:
-  0    passed; writes that Redis lost, and findings that say \"probably\", fail nothing
+  0    passed; writes that Redis lost, and findings that say \"probably\", fail nothing:
+       so a program that hangs for lack of a timeout fails only with --strict
   1    the program made a mistake, crashed, or did not recover
   2    nothing to judge: a usage error, or the program did not connect or keep running
   130  interrupted";
 
 #[derive(Debug, Args)]
+#[command(override_usage = "hashslot drill [OPTIONS] -- <COMMAND>...")]
 #[command(after_help = format!("Situations:\n{}\n{EXAMPLES}", situations::list()))]
 pub struct DrillArgs {
     /// Run only these situations, separated by commas
@@ -87,7 +89,7 @@ pub struct DrillArgs {
     #[arg(long, value_name = "FOLDER", value_hint = ValueHint::DirPath)]
     out: Option<PathBuf>,
     /// Your program and its arguments
-    #[arg(value_name = "COMMAND", required = true, last = true)]
+    #[arg(value_name = "COMMAND", required = true, trailing_var_arg = true)]
     command: Vec<OsString>,
 }
 
@@ -110,7 +112,8 @@ impl DrillArgs {
     }
 
     fn jobs(&self) -> usize {
-        if self.first_port.is_some() { 1 } else { usize::from(self.jobs) }
+        let jobs = if self.first_port.is_some() { 1 } else { usize::from(self.jobs) };
+        self.situations().map_or(jobs, |chosen| jobs.min(chosen.len()))
     }
 }
 
@@ -149,7 +152,7 @@ fn run_all(args: &DrillArgs, situations: &[&'static Situation]) -> Result<Vec<Ou
     errln!(
         "{}, {} at a time: 3 masters, 3 replicas, a node timeout of 2 s",
         counted(total, "situation", "situations"),
-        args.jobs().min(total)
+        args.jobs()
     );
     show_progress(0);
     let mut outcomes: Vec<Outcome> = Vec::new();

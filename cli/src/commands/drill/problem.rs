@@ -108,10 +108,9 @@ impl fmt::Display for Problem {
             }
             Problem::StaysOut { owner, timeout } => write!(
                 f,
-                "The program did not recover: {timeout} after the cluster was back, {owner} had \
-                 served none of its requests. After a connection error or a timeout, close the \
-                 connection and load CLUSTER SLOTS again, from any known node that answers. If \
-                 the program is only slow, raise --recovery-timeout."
+                "The program did not recover: {owner} served none of its requests within \
+                 --recovery-timeout {timeout}. Remember all nodes of CLUSTER SLOTS, not only the \
+                 first address, and after an error reload the map from any that answers."
             ),
             Problem::NotReached(need) => {
                 write!(f, "The program did not meet this situation. To test it, {need}.")

@@ -37,10 +37,14 @@ impl Program {
     /// Starts `words`, which must not be empty, with the address of the node `port`.
     pub fn start(words: &[OsString], port: Port) -> Result<Program, Failure> {
         Program::spawn(words, &port.to_string()).map_err(|error| {
+            let name = sanitize(&words[0].to_string_lossy());
+            let advice = match name.contains(' ') {
+                true => "Write the program and its arguments as separate words",
+                false => "Check its path, or name its interpreter",
+            };
             Failure::usage(format!(
-                "`{}` cannot be started: {error}. Write the program and its arguments as \
-                 separate words, as in `hashslot drill -- python3 client.py`",
-                sanitize(&words[0].to_string_lossy())
+                "`{name}` cannot be started: {error}. {advice}, as in \
+                 `hashslot drill -- python3 client.py`"
             ))
         })
     }

@@ -12,8 +12,10 @@ use super::problem::Problem;
 use super::situations::Situation;
 
 /// How much of the program's output is quoted with a problem.
-const OUTPUT_LINES: usize = 8;
+const OUTPUT_LINES: usize = 5;
 const OUTPUT_COLUMNS: usize = 200;
+/// After an exit, there must be room for a stack trace and the error above it.
+const TRACE_LINES: usize = 30;
 
 /// The verdict on a drill is the greatest one of its situations.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -143,7 +145,11 @@ impl Outcome {
     pub fn judge(&mut self, problem: Option<Problem>, output: &str, is_strict: bool) {
         if let Some(problem) = problem {
             let (kind, verdict) = problem.classify();
-            let output = if verdict > Verdict::Warning { last_lines(output) } else { Vec::new() };
+            let output = match problem {
+                Problem::Crashed(_) | Problem::Ended { .. } => last_lines(output, TRACE_LINES),
+                Problem::Waits(_) | Problem::NotReached(_) => Vec::new(),
+                _ => last_lines(output, OUTPUT_LINES),
+            };
             self.verdict = verdict;
             self.is_fatal |= verdict == Verdict::Error;
             self.problem = Some(ProblemReport { kind, message: problem.to_string(), output });
@@ -176,8 +182,9 @@ fn findings(world: &World) -> Vec<Finding> {
     MistakeKind::ALL.into_iter().filter_map(finding).collect()
 }
 
-fn last_lines(output: &str) -> Vec<String> {
-    let lines: Vec<&str> = output.trim_end().lines().collect();
-    let last = lines[lines.len().saturating_sub(OUTPUT_LINES)..].iter();
+fn last_lines(output: &str, count: usize) -> Vec<String> {
+    let mut lines: Vec<&str> = output.lines().filter(|line| !line.trim().is_empty()).collect();
+    lines.dedup();
+    let last = lines[lines.len().saturating_sub(count)..].iter();
     last.map(|line| sanitize(line).chars().take(OUTPUT_COLUMNS).collect()).collect()
 }

@@ -54,10 +54,14 @@ pub fn outcome(outcome: &Outcome, earlier: &[Outcome]) -> String {
 fn measurements(outcome: &Outcome) -> Vec<String> {
     let seconds = |millis: u64| format!("{:.1} s", millis as f64 / 1_000.0);
     let mut lines = Vec::new();
-    if let Some(cluster) = outcome.cluster_ms.map(seconds) {
+    if let Some(millis) = outcome.cluster_ms {
+        let cluster = match millis {
+            0..100 => "The cluster was back to normal at once".to_owned(),
+            _ => format!("The cluster was back to normal after {}", seconds(millis)),
+        };
         lines.push(match outcome.stayed_out_ms.map(seconds) {
-            Some(out) => format!("The cluster took {cluster}. The program was back {out} later."),
-            None => format!("The cluster took {cluster}."),
+            Some(out) => format!("{cluster}, the program {out} later."),
+            None => format!("{cluster}."),
         });
     }
     let replies = [("served", outcome.served), ("MOVED", outcome.moved), ("ASK", outcome.asked)];
@@ -68,7 +72,8 @@ fn measurements(outcome: &Outcome) -> Vec<String> {
         .map(|(label, count)| format!("{count} {label}"))
         .collect();
     if !counts.is_empty() {
-        lines.push(format!("Requests: {}; {} lost.", counts.join(", "), outcome.lost));
+        let kept = if outcome.lost == 0 { " No write was lost." } else { "" };
+        lines.push(format!("Requests: {}.{kept}", counts.join(", ")));
     }
     if outcome.lost > 0 {
         lines.push(format!(
@@ -78,10 +83,13 @@ fn measurements(outcome: &Outcome) -> Vec<String> {
         ));
     }
     if outcome.unknown > 0 {
+        let repeated = match outcome.done_twice {
+            0 => String::new(),
+            count => format!("; {count} probably done twice"),
+        };
         lines.push(format!(
-            "{} executed without a reply; {} probably done twice.",
-            counted(outcome.unknown as usize, "write was", "writes were"),
-            outcome.done_twice
+            "{} executed without a reply{repeated}.",
+            counted(outcome.unknown as usize, "write was", "writes were")
         ));
     }
     lines
@@ -103,6 +111,9 @@ pub fn summary(report: &Report, planned: usize, out: Option<&Path>) -> String {
         parts.push(format!("{} not run", planned - report.situations.len()));
     }
     let mut lines = vec![format!("\n{}.", parts.join(", "))];
+    if report.verdict == Verdict::Warning {
+        lines.push("A server cannot prove these mistakes. To fail on them, add --strict.".into());
+    }
     let worst = report.situations.iter().find(|outcome| outcome.verdict == report.verdict);
     match (out, worst) {
         (Some(folder), _) => lines.push(format!(

@@ -150,7 +150,7 @@ fn advice(kind: MistakeKind) -> Message {
             message!("Follow ASK for one command only. Change the slot map only after MOVED.")
         }
         MistakeKind::NoRefresh => message!(
-            "After a connection error or a timeout, ask another node for the slot map. With \
+            "After MOVED, a connection error or a timeout, reload the slot map from any node. With \
              Sentinel, ask a Sentinel for the master."
         ),
         MistakeKind::NoTimeout => message!(
