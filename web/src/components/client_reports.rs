@@ -44,14 +44,15 @@ fn report(report: &ClientReport) -> Html {
 
 /// Renders the served requests, and every other count that is not zero.
 fn counts(report: &ClientReport) -> Html {
-    let reasons = report.refusals.iter().map(|(reason, count)| ("part", render(reason), *count));
+    let reasons =
+        report.refusals.iter().map(|(reason, count)| ("subtotal", render(reason), *count));
     let rest = [
         ("", "MOVED".to_owned(), report.moved),
         ("", "ASK".to_owned(), report.asked),
         ("", t!("writes confirmed"), report.acknowledged),
-        ("part bad", t!("lost later"), report.lost),
+        ("subtotal bad", t!("lost later"), report.lost),
         ("warn", t!("writes done without a reply"), report.unknown),
-        ("part bad", t!("probably done twice"), report.done_twice),
+        ("subtotal bad", t!("probably done twice"), report.done_twice),
     ];
     let refused = ("warn", t!("requests refused"), report.refused());
     let optional = [refused].into_iter().chain(reasons).chain(rest).filter(|row| row.2 > 0);

@@ -150,7 +150,7 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         };
         let gone =
             removal_reason(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
-        if let Some(lost) = lost.filter(|_| gone.is_none()) {
+        if let Some(lost) = lost.filter(|lost| gone.is_none() && !lost.is_rewritten) {
             let has_it =
                 keyspace.get_stored(key).and_then(|value| value.text()) == Some(&lost.bytes);
             let state = if has_it { KeyState::Stranded } else { KeyState::Lost };

@@ -5,6 +5,7 @@ use hashslot_core::base::Time;
 use hashslot_core::lab::sandbox::Sandbox;
 use hashslot_core::lab::{RequestKind, ResponseKind};
 use hashslot_core::sim::step::Port;
+use hashslot_core::view::scene::KeyState;
 use hashslot_core::view::{WriteStatus, Writes};
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_sim::requests::{ClientId, Mistake, MistakeKind};
@@ -67,6 +68,21 @@ fn a_write_of_any_type_is_shown_as_lost_and_its_neighbours_are_not() {
         let lost = WriteStatus::Lost { by: 7002, owner: Some(7005), copies: Vec::new() };
         assert_eq!(write.fate == lost, write.command.contains("lost"), "{write:?}");
     }
+}
+
+#[test]
+fn a_lost_key_that_is_written_again_is_present() {
+    let mut lab = sandbox_after(&[
+        "$ kill 7005",
+        "7002> SET foo a",
+        "$ kill 7002",
+        "$ restart 7002 empty",
+        "$ run 3s",
+    ]);
+    let state = |lab: &mut TestLab| lab.present().scene.node(7002).unwrap().keys.chips[0].state;
+    assert_eq!(state(&mut lab), KeyState::Lost);
+    assert_eq!(lab.print("7002> SET foo a"), ["OK"]);
+    assert_eq!(state(&mut lab), KeyState::Present);
 }
 
 #[test]

@@ -9,4 +9,5 @@ mod hostile;
 mod lessons;
 mod levels;
 pub mod links;
+mod own_writes;
 mod sandbox;

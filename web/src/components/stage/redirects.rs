@@ -17,11 +17,13 @@ pub fn add_recent(messages: &mut Vec<Message>, shown: &ViewState, redirects: &[R
     };
     for redirect in redirects.iter().filter(is_fresh) {
         let Some(card) = &redirect.card else { continue };
-        let from = redirect.by.as_ref().and_then(|by| by.parse().ok()).map(Party::Node);
-        if let Some(from) = from.filter(|from| messages.iter().all(|known| known.from != *from)) {
+        let Some(port) = redirect.by.as_ref().and_then(|by| by.parse().ok()) else { continue };
+        let from = Party::Node(port);
+        if messages.iter().all(|known| known.from != from) {
             let ends = (from, Party::Client(card.clone()));
             let label = hashslot_message::Message::verbatim(&redirect.text);
-            messages.push(Message::new(redirect.position, ends, MessageKind::Redirect, label));
+            // Keyed by the node: a stream of redirects would otherwise keep restarting the arrow.
+            messages.push(Message::new(usize::from(port), ends, MessageKind::Redirect, label));
         }
     }
 }

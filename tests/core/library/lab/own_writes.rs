@@ -2,10 +2,8 @@
 
 use hashslot_sim::bootstrap::Setup;
 use hashslot_sim::session::Session;
-use hashslot_sim::step::Step;
-
-use super::*;
-use crate::stage;
+use hashslot_sim::step::{Port, Step};
+use hashslot_view::{WriteStatus, own_writes, stage};
 
 fn statuses(lines: &[&str]) -> Vec<WriteStatus> {
     let mut session = Session::new(Setup::default());

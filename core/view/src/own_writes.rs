@@ -67,7 +67,7 @@ pub enum WriteStatus {
     /// Acknowledged by node `by`, then overwritten by a later acknowledged write.
     Replaced { by: u16 },
     /// The write survives on the slot's `owner` and on the running nodes in `copies` (all ports).
-    /// If only a migration target has the write, `owner` is that target.
+    /// If only a migration target or a replica has the write, `owner` is that node.
     Kept { owner: u16, copies: Vec<u16> },
     /// Acknowledged by node `by`, but not in the history that survived.
     Lost { by: u16, owner: Option<u16>, copies: Vec<u16> },
@@ -125,6 +125,8 @@ pub(super) struct LostWrite {
     /// The port of the node that acknowledged the write.
     pub by: u16,
     pub bytes: Bytes,
+    /// Whether the same node has acknowledged the key's newest write, a later one.
+    pub is_rewritten: bool,
 }
 
 /// Returns the lost writes among the client events at `positions`.
@@ -144,7 +146,9 @@ pub(super) fn lost_writes(
         else {
             return None;
         };
-        Some(LostWrite { position: write.position, key: write.key.clone(), by, bytes })
+        let last_by = newest.get(&write.key).and_then(|&last| acknowledged(&sent[last]));
+        let (key, is_rewritten) = (write.key.clone(), !is_newest && last_by == Some(by));
+        Some(LostWrite { position: write.position, key, by, bytes, is_rewritten })
     };
     sent.iter().enumerate().skip(sent.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
 }
@@ -343,12 +347,18 @@ fn master_of(stage: &Stage, port: u16) -> u16 {
     }
 }
 
-/// Returns a master that has the `expected` value and may become the slot's owner.
+/// Returns a node that has the `expected` value and may become the slot's owner. A linked replica
+/// does not count: it is about to follow its master.
 fn candidate_owner(world: &World, write: &SentWrite, expected: &Bytes) -> Option<u16> {
     let (members, slot) = (world.claims(), slot_of_key(&write.key));
     let has_it = |member: &&NodeClaims| value(member.keyspace, &write.key) == Some(expected);
-    let mut holders = members.0.iter().filter(has_it);
-    let heir = holders.find(|member| member.is_master && members.is_candidate(member, slot))?;
+    let is_linked = |member: &NodeClaims| {
+        world.server(member.actor).is_some_and(|server| server.node.replication().is_connected())
+    };
+    let heir = (members.0.iter().filter(has_it))
+        .filter(|member| member.is_master || !is_linked(member))
+        .filter(|member| members.is_candidate(member, slot))
+        .max_by_key(|member| member.is_master)?;
     world.network().paths().host(heir.actor).node.map(Port::number)
 }
 
@@ -391,6 +401,3 @@ fn expected_value(write: &SentWrite, reply: &Reply) -> Option<Option<Bytes>> {
         _ => None,
     }
 }
-
-#[cfg(test)]
-mod tests;
