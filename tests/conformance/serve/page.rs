@@ -33,7 +33,8 @@ async fn start_with_page() -> Option<(Browser, Served, Page)> {
 
 async fn open(browser: &Browser, served: &Served) -> Page {
     let page = browser.open(&served.url, Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_text("#far-end", "connected").await;
+    // Either "No client is connected", or the number of connections.
+    page.wait_for_text("#far-end", " connect").await;
     page.find("#stage .node").await;
     page
 }
