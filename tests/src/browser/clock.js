@@ -1,10 +1,14 @@
-// Tracks the page's timers and its requests to the simulation worker, so that a test can wait until
-// the page is idle. After `hold()`, playback and the sandbox advance only on `tick()`.
+// Tracks the page's timers and its requests to the simulation worker and the class server, so that
+// a test can wait until the page is idle. After `hold()`, playback and the sandbox advance only on
+// `tick()`.
 window.pageClock ??= (() => {
   // Shorter timers defer work, such as the rest of a render. Longer ones are pauses.
   const PAUSE_MIN_MS = 100;
   // The first byte of `FromWorker::Forming`, the only message that answers no request.
   const PROGRESS = 2;
+  const CLASS_PATH = "/class";
+  // The messages of the class server that answer no request.
+  const CLASS_PUSH = /^\{"(lead|overview)":/;
   const { setTimeout: setReal, clearTimeout: clearReal } = window;
   const pauses = new Map();
   const deferred = new Set();
@@ -45,8 +49,8 @@ window.pageClock ??= (() => {
       return worker;
     },
   });
-  function setPending(worker, count) {
-    requests.set(worker, Math.max(0, count));
+  function setPending(peer, count) {
+    requests.set(peer, Math.max(0, count));
     wake();
   }
   Worker.prototype.postMessage = function (...args) {
@@ -64,6 +68,26 @@ window.pageClock ??= (() => {
     background.add(this);
     setPending(this, 0);
     return terminate.call(this);
+  };
+
+  // A reply of the class server can add or remove a banner, which moves the target of a click.
+  const { send, close } = WebSocket.prototype;
+  WebSocket.prototype.send = function (...args) {
+    if (!this.url.endsWith(CLASS_PATH) || this.readyState !== WebSocket.OPEN) {
+      return send.apply(this, args);
+    }
+    if (!requests.has(this)) {
+      this.addEventListener("close", () => setPending(this, 0));
+      this.addEventListener("message", ({ data }) => {
+        if (!CLASS_PUSH.test(data)) setPending(this, requests.get(this) - 1);
+      });
+    }
+    setPending(this, (requests.get(this) ?? 0) + 1);
+    return send.apply(this, args);
+  };
+  WebSocket.prototype.close = function (...args) {
+    setPending(this, 0);
+    return close.apply(this, args);
   };
 
   const channel = new MessageChannel();
