@@ -2,7 +2,7 @@
 //!
 //! The [`Runner`] says what should happen next, and executes nothing. The [`Player`] carries that
 //! out on a simulated session. A [`goal`], a [`level`] and an [`incident`] each add the learner's
-//! own steps, and the rules that judge them. [`checks`] finds an author's mistakes.
+//! own steps, which the [`judge`] evaluates. [`checks`] finds an author's mistakes.
 
 #![warn(missing_docs)]
 
@@ -13,6 +13,7 @@ pub mod format;
 pub mod goal;
 pub mod incident;
 mod inspect;
+pub mod judge;
 pub mod level;
 mod player;
 mod refusal;

@@ -1,19 +1,14 @@
-//! The lab's requests in a level, and the playback of an action.
+//! The lab's requests in a level.
 
-use hashslot_base::SimDuration;
-use hashslot_lesson::{Observation, Refusal, RunnerRequest, refusal};
-use hashslot_sim::event::EventKind;
-use hashslot_sim::step::{Line, MachineStep, Step};
-use hashslot_view::Milestone;
+use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::{Observation, Player, Refusal, RunnerRequest, refusal};
+use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::Workspace;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
-
-/// The number of frames in which a reshard is shown.
-const FRAMES: u64 = 12;
 
 /// A request about a level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -24,6 +19,9 @@ pub enum LevelRequest {
     Act(Vec<String>),
     /// Undoes the learner's last action.
     Undo,
+    /// Begins, finishes, repeats or skips the challenge, or makes one of its choices.
+    #[doc(hidden)]
+    Challenge(ChallengeRequest),
 }
 
 impl Workspace {
@@ -45,6 +43,15 @@ impl Workspace {
                 self.milestones.clear();
                 self.play_to_task();
             }
+            RunRequest::Play(PlayRequest::Level(LevelRequest::Challenge(request))) => {
+                if *request == ChallengeRequest::Finish {
+                    self.start_playback(|player| player.request(*request))?;
+                } else {
+                    self.player.request(*request)?;
+                    self.milestones.clear();
+                    self.play_to_task();
+                }
+            }
             RunRequest::Play(PlayRequest::Lesson(LessonRequest::ChooseAll(options))) => {
                 self.player.answer(Observation::ChosenAll(options.clone()))?;
                 self.play_to_task();
@@ -55,7 +62,10 @@ impl Workspace {
             RunRequest::Play(PlayRequest::PlayOn | PlayRequest::Try(_)) => {
                 return Err(refusal!("in a level, time passes after each of your actions"));
             }
-            RunRequest::Cursor(CursorRequest::Advance) => self.advance_in_level(),
+            RunRequest::Cursor(CursorRequest::Advance) => {
+                self.advance_in_level();
+                return Ok(self.shown(viewpoint));
+            }
             RunRequest::Play(
                 PlayRequest::Lesson(
                     LessonRequest::Choose(_)
@@ -89,60 +99,26 @@ impl Workspace {
         self.show_present();
     }
 
-    /// Runs the steps of one learner action, and shows its first frame or event. The front end
-    /// requests the rest with `Advance`.
     fn act(&mut self, steps: &[Step], viewpoint: &Viewpoint) -> LabResult {
-        self.show_present();
-        let before = self.cursor;
-        let printed = self.player.act(steps)?;
-        self.play_to_task();
-        self.move_cursor(before);
-        self.advance_in_level();
+        let printed = self.start_playback(|player| player.act(steps))?;
         Ok(self.did(printed.into(), viewpoint))
     }
 
-    /// Shows the next frame of a reshard, or else the next command, reply or milestone.
-    fn advance_in_level(&mut self) {
-        self.index_milestones();
-        let Some(action) = self.player.actions().last() else { return self.show_present() };
-        let (began, ended) = action.span;
-        if action.moved_keys.is_some() {
-            let frame = SimDuration::from_micros(ended.since(began).micros() / FRAMES + 1);
-            let next = self.cursor.at.max(began) + frame;
-            return match next < ended {
-                true => self.seek(next.since(self.origin())),
-                false => self.show_present(),
-            };
-        }
-        let adds_node = action.steps.iter().any(|(step, _)| matches!(step, Step::AddNode(_)));
-        if adds_node || action.follows_redirects() {
-            return self.show_present();
-        }
-        let session = self.player.session();
-        let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
-        let has_commands = action.has_commands();
-        let is_beat = |&position: &usize| {
-            let moment = moments.all().iter().find(|&&(at, _)| at == position);
-            match (moment, trace.get(position).map(|event| &event.kind)) {
-                (_, Some(EventKind::Step(step))) => matches!(
-                    **step,
-                    Step::Kill(_) | Step::Machine(MachineStep::Act { .. }) | Step::Partition(_)
-                ),
-                (Some(&(_, moment)), _) => !matches!(
-                    moment,
-                    Milestone::Scheduled | Milestone::Stale | Milestone::Refused | Milestone::Step
-                ),
-                (None, Some(EventKind::Client(_))) => has_commands && moments.is_story(position),
-                (None, _) => false,
-            }
-        };
-        // Show the next displayable event. If it is the action's last, jump to the end of the run
-        // instead, which shows the same result.
-        let mut beats = (self.until()..action.until).filter(is_beat);
-        match beats.next().filter(|_| beats.next().is_some()) {
-            Some(position) => self.show_event(position),
-            None => self.show_present(),
-        }
+    /// Extends the run with `play`, and shows the first frame of that. The front end requests the
+    /// rest with `Advance`. After a refusal, the cursor is where it was.
+    fn start_playback<T>(
+        &mut self,
+        play: impl FnOnce(&mut Player) -> Result<T, Refusal>,
+    ) -> Result<T, Refusal> {
+        let shown = self.cursor;
+        self.show_present();
+        let (before, known) = (self.cursor, self.player.actions().len());
+        let output = play(&mut self.player).inspect_err(|_| self.move_cursor(shown))?;
+        self.unseen_actions = self.player.actions().len().saturating_sub(known);
+        self.play_to_task();
+        self.move_cursor(before);
+        self.advance_in_level();
+        Ok(output)
     }
 }
 

@@ -1,13 +1,16 @@
 //! The part of the view state about a level.
 
-use hashslot_base::{Slot, quote_arg, slot_of_key};
+use hashslot_base::{SimDuration, Slot, Time, quote_arg, slot_of_key};
 use hashslot_lesson::format::{Gesture, Task, reply_in};
-use hashslot_lesson::level::Action;
-use hashslot_sim::step::Step;
+use hashslot_lesson::judge::StepOutcome;
+use hashslot_lesson::level::{Action, ActionKind, ChallengeState, Offer};
+use hashslot_message::Message;
+use hashslot_sim::World;
 use hashslot_view::scene::{KeyFocus, MessageKind, Party};
 use hashslot_view::{hashing, shortened};
 use serde::{Deserialize, Serialize};
 
+use crate::sandbox::real_command::real_command;
 use crate::{ViewState, Workspace};
 
 /// The maximum length of `LevelState::key_slots`.
@@ -34,6 +37,28 @@ pub struct LevelState {
     pub moved_keys: Option<u64>,
     /// The slots of the masters' keys, if the learner moves slots or names keys in this level.
     pub key_slots: Vec<Slot>,
+    /// The challenge, once it has begun. It has no result until its day has been displayed.
+    #[doc(hidden)]
+    pub challenge: Option<ChallengeState>,
+    /// The moves that the learner can make. Nodes offer none while the past is displayed.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub offers: Vec<Offer>,
+    /// Whether the end of the challenge's day is being displayed for the first time.
+    #[serde(default)]
+    pub is_day: bool,
+    /// The time at which the cluster was formed.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub origin: Time,
+    /// The display time of this frame in ms, if playback shows time as flowing.
+    pub frame_ms: Option<u32>,
+    /// The time from which the last action, or the day, can be watched again.
+    pub replay_from: Option<SimDuration>,
+    /// A sentence about the latest event.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub caption: Option<Message>,
 }
 
 /// A step of an action, for display.
@@ -44,75 +69,119 @@ pub struct Ran {
     pub step: String,
     /// The command's reply on one line, if it is short and the animation has reached it.
     pub reply: Option<String>,
+    /// The shell command that a step of the simulator stands for.
+    pub real_command: Option<String>,
 }
 
-fn ran(action: &Action, is_over: bool) -> Vec<Ran> {
-    let ran = |(step, printed): &(Step, Vec<String>)| {
+fn ran(action: &Action, is_over: bool, world: &World) -> Vec<Ran> {
+    let ran = |StepOutcome { step, printed, .. }: &StepOutcome| {
         let reply = (is_over && step.sent_command().is_some()).then(|| reply_in(printed));
         let reply = reply.filter(|lines| lines.len() <= REPLY_LINES_MAX);
         let words = reply.map(|lines| lines.join(" "));
         let reply = words.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
-        Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)) }
+        Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)), real_command: real_command(step, world) }
     };
     action.steps.iter().map(ran).collect()
 }
 
 impl Workspace {
-    /// Adds the state of the open level, if any, to `shown`. Hides cluster bus messages, and client
-    /// messages that the learner did not cause.
-    pub(crate) fn add_level(&self, shown: &mut ViewState) {
-        let lesson = self.player.lesson();
-        if !lesson.is_level() {
+    /// Adds the state of the open level, if any, to `shown`.
+    pub(crate) fn add_level(&mut self, shown: &mut ViewState) {
+        if !self.player.lesson().is_level() {
             return;
         }
-        let (actions, world) = (self.player.actions(), self.player.session().world());
-        let playing = actions.last().filter(|_| !shown.is_caught_up);
-        let block = playing.map_or(self.player.block(), |action| action.block);
-        let finished = &actions[..actions.len() - usize::from(playing.is_some())];
-        let last = finished.last().filter(|action| action.block == block);
-        let task = lesson.task(block);
-        let open = || vec![false; task.map_or(0, |task| task.wanted.len())];
-        let met = last.map_or_else(open, |action| action.met.clone());
+        if shown.is_caught_up {
+            self.unseen_actions = 0;
+        }
+        let level = self.level_state(shown);
+        self.simplify_scene(shown, &level);
+        shown.level = Some(level);
+    }
 
-        let is_set_up = actions.last().is_none_or(|action| shown.until > action.until);
+    /// The last action with steps that has begun by the displayed time.
+    fn displayed_action(&self) -> Option<&Action> {
+        let mut begun = self.actions_on_stage().iter().rev();
+        begun.find(|action| action.span.0 <= self.cursor.at).filter(|last| !last.steps.is_empty())
+    }
+
+    fn level_state(&self, shown: &ViewState) -> LevelState {
+        let (lesson, world) = (self.player.lesson(), self.player.session().world());
+        let actions = self.player.actions();
+        let (seen, unseen) = actions.split_at(actions.len().saturating_sub(self.unseen_actions));
+        let block = unseen.first().map_or(self.player.block(), |action| action.block);
+        let last = seen.last().filter(|action| action.block == block);
+        let open = || vec![false; lesson.task(block).map_or(0, |task| task.wanted.len())];
+
+        let is_day = unseen.iter().any(|action| action.kind == ActionKind::Day);
+        let mut challenge = self.player.challenge();
+        if let Some(challenge) = challenge.as_mut().filter(|_| is_day) {
+            challenge.result = None;
+        }
+        let is_open = block == self.player.block() && !is_day;
+        let mut offers = if is_open { self.player.offers() } else { Vec::new() };
+        offers.retain(|offer| offer.node.is_none() || shown.is_caught_up);
+
+        let has_dots = (lesson.tasks())
+            .filter(|task| task.challenge.is_some() == challenge.is_some())
+            .any(|task| task.tool(Gesture::MoveSlots).is_some() || has_field(task));
+        let masters = world.servers().filter(|(.., server)| has_dots && server.node.is_master());
+        let keys = masters.flat_map(|(.., server)| server.node.keyspace().names());
+        // A part of the keys would look as if all were on the first master.
+        let has_shop = challenge.is_some() && world.shop().is_some();
+        let keys = keys.take(if has_shop { 0 } else { KEYS_MAX });
+        let (clip, action, now) = (self.clip(), self.displayed_action(), self.cursor.at);
+        LevelState {
+            block,
+            met: last.map_or_else(open, |action| action.met.clone()),
+            note: last.and_then(|action| action.note).filter(|_| unseen.is_empty()),
+            actions: actions.len(),
+            ran: action.map_or(Vec::new(), |last| ran(last, shown.is_caught_up || now > last.span.1, world)),
+            moved_keys: action.and_then(|action| action.moved_keys),
+            key_slots: keys.map(|key| slot_of_key(key)).collect(),
+            challenge,
+            offers,
+            is_day,
+            origin: world.origin(),
+            frame_ms: clip.as_ref().and_then(|clip| clip.frame_ms(now)),
+            replay_from: clip.and_then(|clip| Some(clip.start()?.since(world.origin()))),
+            caption: self.caption(shown),
+        }
+    }
+
+    /// Hides cluster bus messages, and client messages that the learner did not cause.
+    fn simplify_scene(&self, shown: &mut ViewState, level: &LevelState) {
+        let (lesson, action) = (self.player.lesson(), self.displayed_action());
+        let is_set_up = self.actions_on_stage().last().is_none_or(|last| shown.until > last.until);
         if is_set_up {
             shown.now = None;
         }
-        if is_set_up || actions.last().is_some_and(|action| !action.has_commands()) {
+        let scene = &mut shown.scene;
+        if is_set_up || !action.is_some_and(Action::has_commands) {
             let is_client = |party: &Party| matches!(party, Party::Client(_));
-            shown.scene.messages.retain(|sent| !is_client(&sent.from) && !is_client(&sent.to));
-            shown.scene.focus.clear();
+            scene.messages.retain(|sent| !is_client(&sent.from) && !is_client(&sent.to));
+            scene.focus.clear();
         }
-        if actions.last().is_some_and(Action::follows_redirects) {
-            let messages = &mut shown.scene.messages;
-            let last = messages.iter().rposition(|sent| sent.kind == MessageKind::Redirect);
-            messages.drain(..last.map_or(0, |redirect| redirect + 1));
+        if action.is_some_and(Action::follows_redirects) {
+            let last = scene.messages.iter().rposition(|sent| sent.kind == MessageKind::Redirect);
+            scene.messages.drain(..last.map_or(0, |redirect| redirect + 1));
         }
-        shown.scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
-        let has_field = |task: &Task| task.controls.iter().any(|control| control.is_field);
-        if actions.last().and_then(|action| lesson.task(action.block)).is_some_and(has_field) {
-            shown.scene.focus.iter_mut().for_each(|key| key.is_asked = true);
+        scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
+        if action.and_then(|action| lesson.task(action.block)).is_some_and(has_field) {
+            scene.focus.iter_mut().for_each(|key| key.is_asked = true);
         }
-        if let Some(task) =
-            task.filter(|task| playing.is_none() && task.tool(Gesture::Ask).is_some())
-        {
-            shown.scene.focus = asked_keys(task, &met);
+        let is_on_stage = |task: &&Task| task.challenge.is_some() == level.challenge.is_some();
+        let Some(task) = lesson.task(level.block).filter(is_on_stage) else { return };
+        if task.hides_pin {
+            // The slot that the learner has asked for with CLUSTER KEYSLOT is no secret.
+            scene.focus.retain(|key| key.is_asked);
+        } else if shown.is_caught_up && task.tool(Gesture::Ask).is_some() {
+            scene.focus = asked_keys(task, &level.met);
         }
-
-        let has_dots =
-            lesson.tasks().any(|task| task.tool(Gesture::MoveSlots).is_some() || has_field(task));
-        let masters = world.servers().filter(|(.., server)| has_dots && server.node.is_master());
-        let keys = masters.flat_map(|(.., server)| server.node.keyspace().names());
-        shown.level = Some(LevelState {
-            block,
-            met,
-            note: last.and_then(|action| action.note).filter(|_| playing.is_none()),
-            actions: actions.len(),
-            ran: actions.last().map_or(Vec::new(), |last| ran(last, playing.is_none())),
-            moved_keys: actions.last().and_then(|action| action.moved_keys),
-            key_slots: keys.take(KEYS_MAX).map(|key| slot_of_key(key)).collect(),
-        });
     }
+}
+
+fn has_field(task: &Task) -> bool {
+    task.controls.iter().any(|control| control.is_field)
 }
 
 /// The keys of the command that a click on a node would send.

@@ -77,7 +77,7 @@ impl Workspace {
             self.replay(&action.requests(), &mut Viewpoint::default())?;
         }
         for action in self.player.actions() {
-            let lines = action.steps.iter().map(|(step, _)| step.to_string()).collect();
+            let lines = action.steps.iter().map(|done| done.step.to_string()).collect();
             work.entry(action.block).or_default().push(Action::Level(LevelRequest::Act(lines)));
         }
         for (block, verdict) in self.player.state().verdicts {

@@ -8,8 +8,10 @@ use std::ops::Deref;
 
 use hashslot_base::Time;
 use hashslot_node::Version;
+use hashslot_sim::step::Step;
 
-use crate::format::FrontMatter;
+use crate::format::answer::is_redirect_note;
+use crate::format::{FrontMatter, Goal};
 use crate::{Observation, Player};
 
 /// Keeps `redis`, the deprecated name of the `version` field of [`FrontMatter`], readable.
@@ -43,5 +45,14 @@ impl Player {
     #[deprecated(note = "renamed to `observe`")]
     pub fn tell(&mut self, observation: Observation) -> Result<(), String> {
         self.observe(observation)
+    }
+}
+
+impl Goal {
+    /// Returns the cost of `step`, given its output. A rejected step costs nothing.
+    pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
+        let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
+        let redirects = printed.iter().filter(|line| is_redirect_note(line)).count();
+        if is_refused { 0 } else { self.price(step, redirects as u32) }
     }
 }

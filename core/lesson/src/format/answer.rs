@@ -92,7 +92,7 @@ fn is_async(line: &str) -> bool {
 }
 
 /// Whether `line` is the note that `redis-cli -c` prints when it follows a redirect.
-pub(super) fn is_redirect_note(line: &str) -> bool {
+pub(crate) fn is_redirect_note(line: &str) -> bool {
     line.starts_with("-> Redirected to slot ")
 }
 

@@ -11,15 +11,14 @@ use std::ops::ControlFlow;
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_sim::World;
-use hashslot_sim::client::ClientNote;
 use hashslot_sim::condition::Condition;
-use hashslot_sim::event::EventKind;
-use hashslot_sim::session::{Branch, Session, lines_of};
-use hashslot_sim::step::{ClientName, Line, Port, Step};
+use hashslot_sim::session::{Branch, Session};
+use hashslot_sim::step::{ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::Refusal;
 use crate::format::{ConditionKind, Goal, GoalCondition, StepUse, error_of};
+use crate::judge::{Evidence, StepOutcome};
 
 /// The interval at which conditions are polled.
 const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);
@@ -35,33 +34,6 @@ pub enum Check {
     Met,
     /// The state ended after this long, before the required duration.
     Broken(SimDuration),
-}
-
-/// An executed step of an attempt, with its output.
-struct ExecutedStep<'a> {
-    step: &'a Step,
-    at: Time,
-    printed: Vec<String>,
-    /// The node that gave the final reply.
-    answered_by: Option<Port>,
-}
-
-impl ExecutedStep<'_> {
-    /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
-    /// accepts that node's reply to `redis-cli -c`.
-    fn answers(&self, wanted: &GoalCondition) -> bool {
-        let as_plain = match (self.step, self.answered_by) {
-            (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
-                let (args, ids) = (args.clone(), ids.clone());
-                Some(Step::Command { client: ClientName::Node(port), args, ids })
-            }
-            _ => None,
-        };
-        [self.step]
-            .into_iter()
-            .chain(&as_plain)
-            .any(|step| wanted.is_answered_by(step, &self.printed))
-    }
 }
 
 /// A run in which the learner tries to reach a goal.
@@ -100,50 +72,32 @@ impl<'a> Attempt<'a> {
     }
 
     /// Returns the steps up to the displayed time, each with its output.
-    fn steps(&self) -> Vec<ExecutedStep<'a>> {
-        let (session, begins) = (self.session, self.begins());
-        let count = session.position().saturating_sub(begins);
-        let mut steps: Vec<ExecutedStep> = Vec::new();
-        for event in session.trace().from(begins).take(count) {
-            if let EventKind::Step(step) = &event.kind {
-                let (at, printed) = (event.at, Vec::new());
-                steps.push(ExecutedStep { step, at, printed, answered_by: None });
-            } else if let Some(done) = steps.last_mut() {
-                done.printed.extend(lines_of(session.world(), event));
-                if let EventKind::Client(note) = &event.kind
-                    && let ClientNote::Answered { node, .. } = &**note
-                {
-                    done.answered_by =
-                        Port::new(session.world().directory().port_at(*node, event.at));
-                }
-            }
-        }
-        steps
+    fn steps(&self) -> Vec<StepOutcome> {
+        StepOutcome::since(self.session, self.begins())
     }
 
     /// The cost of the steps up to the displayed time.
     pub fn spent(&self) -> u32 {
-        self.steps().iter().map(|done| self.goal.cost(done.step, &done.printed)).sum()
+        self.steps().iter().map(|done| done.cost(self.goal)).sum()
     }
 
     /// Whether the last step counted against the goal's budget and printed no error.
     pub fn ends_with_tool(&self) -> bool {
         self.steps().last().is_some_and(|done| {
-            self.goal.cost(done.step, &done.printed) > 0
-                && error_of(done.step, &done.printed).is_none()
+            done.cost(self.goal) > 0 && error_of(&done.step, &done.printed).is_none()
         })
     }
 
     /// Returns the steps that counted against the budget, and the time at which the last of them
     /// ended (the attempt's start if there are none).
-    pub fn tools_used(&self) -> (Vec<&'a Step>, Time) {
+    pub fn tools_used(&self) -> (Vec<Step>, Time) {
         let steps = self.steps();
-        let is_tool = |done: &ExecutedStep| self.goal.cost(done.step, &done.printed) > 0;
+        let is_tool = |done: &StepOutcome| done.cost(self.goal) > 0;
         let since = match steps.iter().rposition(is_tool) {
             Some(last) => steps.get(last + 1).map_or(self.session.now(), |next| next.at),
             None => self.before.ends_at(),
         };
-        (steps.iter().filter(|done| is_tool(done)).map(|done| done.step).collect(), since)
+        (steps.into_iter().filter(is_tool).map(|done| done.step).collect(), since)
     }
 
     /// Whether the attempt is stuck: its step budget is spent, and one of the unmet `checks` needs
@@ -175,33 +129,25 @@ impl<'a> Attempt<'a> {
     /// together at some instant from `since` on.
     pub fn missing(&self, since: Time) -> Vec<&'a GoalCondition> {
         let steps = self.steps();
-        let is_missing = |wanted: &&GoalCondition| {
-            let is_answer = matches!(wanted.what, ConditionKind::Answer { .. });
-            is_answer && !steps.iter().any(|done| done.answers(wanted))
-        };
-        let answers = self.goal.wanted.iter().filter(is_missing);
+        let evidence = Evidence::new(self.session, &steps);
         let states = self.states_hold_at(since).err().unwrap_or_default();
-        let mut missing: Vec<&GoalCondition> = answers.chain(states).collect();
-        let world = self.session.world();
-        let is_not_survived = |wanted: &&GoalCondition| {
-            let ConditionKind::Survives(losses) = &wanted.what else { return false };
-            !losses.is_met(world)
+        let is_missing = |wanted: &&GoalCondition| match wanted.what {
+            ConditionKind::State { .. } => states.contains(wanted),
+            _ => !evidence.holds(*wanted),
         };
-        missing.extend(self.goal.wanted.iter().filter(is_not_survived));
-        missing
+        self.goal.wanted.iter().filter(is_missing).collect()
     }
 
     /// Returns the status of each condition at the displayed time.
     pub fn checks(&self) -> Vec<Check> {
         let steps = self.steps();
-        let met = |is_met: bool| if is_met { Check::Met } else { Check::Open };
+        let evidence = Evidence::new(self.session, &steps);
         let check = |wanted: &GoalCondition| match &wanted.what {
-            ConditionKind::Answer { .. } => met(steps.iter().any(|done| done.answers(wanted))),
-            ConditionKind::State { condition, held: SimDuration::ZERO } => {
-                met(self.session.world().holds(condition))
+            ConditionKind::State { condition, held } if *held > SimDuration::ZERO => {
+                self.check_held(condition, *held)
             }
-            ConditionKind::State { condition, held } => self.check_held(condition, *held),
-            ConditionKind::Survives(losses) => met(losses.is_met(self.session.world())),
+            _ if evidence.holds(wanted) => Check::Met,
+            _ => Check::Open,
         };
         self.goal.wanted.iter().map(check).collect()
     }

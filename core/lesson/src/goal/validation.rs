@@ -15,9 +15,9 @@ use hashslot_sim::step::{Line, Port, Step, VERBS};
 
 use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse, error_of};
 use crate::goal::attempt::Attempt;
+use crate::judge::StepOutcome;
 use crate::player::LESSON;
-use crate::transcript::Output;
-use crate::{Mode, Observation, Player, RunnerRequest, transcript};
+use crate::{Mode, Observation, Player, RunnerRequest};
 
 /// The timeout for a goal's state to come about.
 pub(super) const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
@@ -74,19 +74,15 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
             return wrong(counter.line, Flaw::Needless);
         }
         since = session.now();
-        let Output { lines: printed, refusal } =
-            transcript::execute(&mut session, &Line::Step(counter.step.clone()));
-        if let Some(hint) = refusal {
+        let outcome = StepOutcome::run(&mut session, &counter.step);
+        if let Some(hint) = outcome.refusal {
             return wrong(counter.line, Flaw::Refused(hint));
         }
-        if error.is_none()
-            && !goal.wanted.iter().any(|wanted| wanted.is_answered_by(&counter.step, &printed))
-        {
-            error =
-                error_of(&counter.step, &printed).map(|help| (counter.line, Flaw::Refused(help)));
+        if error.is_none() && !goal.wanted.iter().any(|wanted| outcome.answers(wanted)) {
+            error = error_of(&counter.step, &outcome.printed)
+                .map(|help| (counter.line, Flaw::Refused(help)));
         }
-        let is_tool = goal.use_of(&counter.step) == StepUse::Tool;
-        if is_tool && goal.cost(&counter.step, &printed) > 1 {
+        if outcome.cost(goal) > 1 {
             return wrong(counter.line, Flaw::Redirected);
         }
     }
@@ -155,8 +151,7 @@ impl Search<'_> {
             }
             let since = run.now();
             let step = self.lines[index].clone();
-            let printed = transcript::perform(&mut run, &Line::Step(step.clone()));
-            if self.goal.cost(&step, &printed) != 1 {
+            if StepOutcome::run(&mut run, &step).cost(self.goal) != 1 {
                 continue;
             }
             done.push(step.to_string());

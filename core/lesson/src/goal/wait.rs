@@ -88,7 +88,7 @@ fn when_states_hold(session: &Session, goal: &Goal) -> Option<Time> {
 /// Returns the `$ run` steps that follow the reference solution's counterpart of the learner's last
 /// step in `used`. The counterpart is the n-th use of the same command or verb, or else the step at
 /// the same index. If `used` is empty, returns the solution's leading waits.
-fn solution_waits<'a>(goal: &'a Goal, used: &[&Step]) -> impl Iterator<Item = &'a Step> + use<'a> {
+fn solution_waits<'a>(goal: &'a Goal, used: &[Step]) -> impl Iterator<Item = &'a Step> + use<'a> {
     let steps = goal.solution.iter().map(|written| &written.step);
     let tools = steps.clone().enumerate().filter(|(_, step)| goal.use_of(step) == StepUse::Tool);
     let corresponding = used.last().and_then(|last| {

@@ -8,15 +8,14 @@ use std::collections::BTreeMap;
 use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Message, binary_fields, message};
 use hashslot_sim::Session;
-use hashslot_sim::condition::Condition;
-use hashslot_sim::session::lines_of;
 use hashslot_sim::step::{ClientKind, ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
 
 use super::run::{Run, free_name, prompt_of};
 use super::start::Start;
 use super::written::Missing;
-use crate::format::{ExpectedLine, Ids, Incident, RequirementKind, is_answer};
+use crate::format::{Incident, RequirementKind};
+use crate::judge::{Evidence, StepOutcome};
 use crate::transcript;
 
 /// The time for which a repair must last.
@@ -168,18 +167,17 @@ pub fn described(incident: &Incident, results: &[Outcome]) -> Vec<IncidentCheck>
 
 /// Evaluates each of the incident's `when:` requirements once, in order.
 pub fn round(mut session: Session, mut run: Run) -> Vec<Outcome> {
-    let (incident, before) = (run.incident.clone(), session.world().clone());
+    let (incident, before) = (run.incident.clone(), session.clone());
     let mut connections = BTreeMap::new();
     run.send_recurring(&mut session);
     let result = |kind: &RequirementKind| match kind {
-        RequirementKind::Answer { step, output } => {
+        RequirementKind::Answer { step, .. } => {
             session.run_for(GAP);
             let step = on_new_connection(&mut session, run.redirected(step), &mut connections);
-            probe(&mut session, step, output)
+            probe(&mut session, step, kind)
         }
-        RequirementKind::Survives(losses) if losses.is_met(&before) => Ok(()),
+        _ if Evidence::new(&before, []).holds(kind) => Ok(()),
         RequirementKind::Survives(_) => Err(Failure::LossNotSurvived),
-        RequirementKind::Settled if before.holds(&Condition::Settled) => Ok(()),
         RequirementKind::Settled => Err(Failure::Disagreement),
     };
     incident.wanted.iter().map(|wanted| &wanted.kind).map(result).collect()
@@ -209,18 +207,20 @@ fn on_new_connection(
 }
 
 /// Sends a command, and compares the output of its client with `expected`.
-fn probe(session: &mut Session, step: Step, expected: &[ExpectedLine]) -> Outcome {
+fn probe(session: &mut Session, step: Step, expected: &RequirementKind) -> Outcome {
     let (from, prompt) = (session.trace().len(), prompt_of(&step));
     let client = prompt.as_ref().and_then(|prompt| session.world().client(prompt));
     let was_waiting = client.is_some_and(|(_, client)| client.unanswered() > 0);
-    transcript::perform(session, &Line::Step(step));
+    let at = session.now();
+    transcript::perform(session, &Line::Step(step.clone()));
     let world = session.world();
     let actor = prompt.and_then(|prompt| world.client(&prompt)).map(|(actor, _)| actor);
     let own = session.trace().from(from).filter(|event| Some(event.id.owner) == actor);
-    let mut printed: Vec<String> = own.flat_map(|event| lines_of(world, event)).collect();
-    if is_answer(expected, &printed, &mut Ids::default()) {
+    let outcome = StepOutcome::of((&step, at), world, own);
+    if Evidence::new(session, [&outcome]).holds(expected) {
         return Ok(());
     }
+    let mut printed = outcome.printed;
     if printed.iter().all(|line| line == "(waiting)") {
         return Err(if was_waiting { Failure::StillWaiting } else { Failure::NoAnswer });
     }

@@ -48,19 +48,19 @@ fn exchanges(task: &Task, action: &Action, line: usize) -> Vec<Exchange> {
         order: Order::Ordered,
         expected,
     };
-    let played = action.steps.iter().map(|(step, printed)| {
+    let played = action.steps.iter().map(|done| {
         let reply = task.wanted.iter().find_map(|wanted| match wanted {
-            TaskCondition::Goal(wanted) if wanted.is_answered_by(step, printed) => {
+            TaskCondition::Goal(wanted) if done.answers(wanted) => {
                 let ConditionKind::Answer { output, .. } = &wanted.what else { return None };
                 // Expect the error as printed, since the condition may give only its code. The
                 // leading wildcard allows for redirect notes.
-                let is_error = printed.last().filter(|last| last.starts_with("(error) "));
+                let is_error = done.printed.last().filter(|last| last.starts_with("(error) "));
                 let error = is_error.map(|error| vec![ExpectedLine::parse(line, error)]);
                 Some([anything(), error.unwrap_or_else(|| output.clone())].concat())
             }
             _ => None,
         });
-        exchange(step.clone(), reply.unwrap_or_else(anything))
+        exchange(done.step.clone(), reply.unwrap_or_else(anything))
     });
     let wait = action.rested.since(action.span.1);
     let wait = if wait > REST_MIN { wait + MARGIN } else { wait };

@@ -5,16 +5,14 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use hashslot_base::SimDuration;
 use hashslot_message::Message;
-use hashslot_sim::step::{Line, Port, Step};
+use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, World};
 
 use super::Player;
 use crate::format::{Finding, Flaw, Task, TaskFlaw};
-use crate::level::{Action, Evidence, time_to_rest};
-use crate::transcript::Output;
-use crate::{
-    Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal, transcript,
-};
+use crate::judge::StepOutcome;
+use crate::level::{Action, evidence, time_to_rest};
+use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
 
 /// The maximum number of actions in a level. Bounds undo memory and a share link's replay time.
 const ACTIONS_MAX: usize = 300;
@@ -67,7 +65,7 @@ impl Player {
         self.seek_present();
         let mut session = self.session.clone();
         let action = perform(&mut session, task, block, steps)?;
-        let printed = action.steps.iter().flat_map(|(_, printed)| printed).cloned().collect();
+        let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
         self.snapshots.push(Snapshot {
             session: std::mem::replace(&mut self.session, session),
             runner: self.runner.clone(),
@@ -81,11 +79,11 @@ impl Player {
 
     fn evaluate(&mut self, task: &Task, block: usize) {
         let first = self.actions.partition_point(|action| action.block < block);
-        let evidence = Evidence { session: &self.session, actions: &self.actions[first..] };
+        let evidence = evidence(&self.session, &self.actions[first..]);
         let met: Vec<bool> = task.wanted.iter().map(|wanted| evidence.holds(wanted)).collect();
         let note = task.notes.iter().position(|(when, _)| evidence.holds(when));
         if !met.contains(&false) {
-            let spent = evidence.actions.len() as u32;
+            let spent = (self.actions.len() - first) as u32;
             self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent: Some(spent) });
             self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a task");
         }
@@ -120,9 +118,9 @@ impl Player {
         let Some(task) = lesson.task(block) else { return };
         let mut idle = self.session.clone();
         idle.run_for(IDLE_WAIT);
-        let is_idle = [&self.session, &idle].into_iter().any(|session| {
-            task.wanted.iter().all(|wanted| Evidence { session, actions: &[] }.holds(wanted))
-        });
+        let is_idle = [&self.session, &idle]
+            .into_iter()
+            .any(|session| task.wanted.iter().all(|wanted| evidence(session, &[]).holds(wanted)));
         if is_idle {
             self.runner.add_finding(Finding::Task { line: task.line, flaw: TaskFlaw::Idle });
             self.runner.answer(Observation::Seen).expect("a finding is acknowledged");
@@ -152,12 +150,11 @@ fn perform(
     let (before, began) = (session.world().clone(), session.now());
     let mut played = Vec::new();
     for step in steps {
-        let Output { lines: printed, refusal } =
-            transcript::execute(session, &Line::Step(step.clone()));
-        if let Some(hint) = refusal {
+        let outcome = StepOutcome::run(session, step);
+        if let Some(hint) = outcome.refusal {
             return Err(Message::verbatim(hint).into());
         }
-        played.push((step.clone(), printed));
+        played.push(outcome);
     }
     let span = (began, session.now());
     let is_manager = steps.iter().any(|step| matches!(step, Step::RedisCli(_) | Step::Answer(_)));

@@ -18,7 +18,7 @@ use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
-use super::answer::{is_answer, is_redirect_note};
+use super::answer::is_answer;
 use super::expected::{ExpectedLine, Ids};
 use super::markdown::Markdown;
 use super::predict::LessonStep;
@@ -122,10 +122,9 @@ impl Goal {
         }
     }
 
-    /// Returns the cost of `step`, given its output. A rejected step costs nothing.
-    pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
-        let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
-        if is_refused || self.use_of(step) != StepUse::Tool {
+    /// Returns the cost of an executed step that has followed this many `redirects`.
+    pub(crate) fn price(&self, step: &Step, redirects: u32) -> u32 {
+        if self.use_of(step) != StepUse::Tool {
             return 0;
         }
         // Redirects cost nothing if a condition names the prompt to use, since finding the right
@@ -136,7 +135,7 @@ impl Goal {
         if self.wanted.iter().any(names_node) {
             return 1;
         }
-        1 + printed.iter().filter(|line| is_redirect_note(line)).count() as u32
+        1 + redirects
     }
 
     /// Fails if `line` is not allowed after `spent` steps.

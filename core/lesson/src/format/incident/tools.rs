@@ -40,7 +40,7 @@ fn refusal_of_step(step: &Step) -> Option<Refusal> {
             message!("a setting changes only if you reach the node"),
             message!("send it CONFIG SET"),
         )),
-        Step::Workload { .. } | Step::WorkloadOff => Some(Refusal::with_help(
+        Step::Workload { .. } | Step::WorkloadOff | Step::Shop(_) => Some(Refusal::with_help(
             message!("the users decide how much they send"),
             message!("send commands of your own"),
         )),

@@ -1,42 +1,25 @@
-//! Evaluates the conditions of a task.
+//! Computes the numbers that a condition can compare.
 
 use std::collections::BTreeSet;
 
 use hashslot_node::Node;
+use hashslot_sim::World;
 use hashslot_sim::step::{Domain, Port};
-use hashslot_sim::{Session, World};
 use hashslot_view as view;
 use hashslot_view::scene::request_counts;
 
-use super::Action;
-use crate::format::{ConditionKind, Measure, TaskCondition};
+use super::Evidence;
+use crate::format::Measure;
 
-/// The inputs for evaluating a task's conditions: the session, and the learner's actions in the
-/// task.
-#[derive(Clone, Copy)]
-pub struct Evidence<'a> {
-    pub session: &'a Session,
-    pub actions: &'a [Action],
+/// What the measures need to know about the exercise so far, beyond its steps.
+#[derive(Clone, Copy, Default)]
+pub struct Counters<'a> {
+    /// The nodes that were replicas when it began.
+    pub replicas: &'a [Port],
 }
 
 impl Evidence<'_> {
-    pub fn holds(self, condition: &TaskCondition) -> bool {
-        let world = self.session.world();
-        let wanted = match condition {
-            TaskCondition::Count(wanted) => {
-                return wanted.range.contains(&self.measure(wanted.measure));
-            }
-            TaskCondition::Goal(wanted) => wanted,
-        };
-        match &wanted.what {
-            ConditionKind::State { condition, .. } => world.holds(condition),
-            ConditionKind::Survives(losses) => losses.is_met(world),
-            ConditionKind::Answer { .. } => (self.actions.iter().flat_map(|action| &action.steps))
-                .any(|(step, printed)| wanted.is_answered_by(step, printed)),
-        }
-    }
-
-    fn measure(self, measure: Measure) -> u64 {
+    pub fn measure(&self, measure: Measure) -> u64 {
         let world = self.session.world();
         let strangers = view::strangers(world);
         let masters = || {
@@ -69,8 +52,7 @@ impl Evidence<'_> {
                 masters().filter(|(_, node)| !has_replica(node)).count()
             }
             Measure::Failovers => {
-                let before = self.actions.first().map_or(&[][..], |first| &first.replicas);
-                masters().filter(|(port, _)| before.contains(port)).count()
+                masters().filter(|(port, _)| self.counters.replicas.contains(port)).count()
             }
             Measure::CutLinks => {
                 let cuts = view::stage(world).faults.into_iter().filter(|fault| fault.is_cut);
