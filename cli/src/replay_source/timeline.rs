@@ -76,7 +76,7 @@ impl Reader<'_> {
             _ if is_refused => {
                 Some(format!("`{:.60}`, which the simulator refused", step.to_string()))
             }
-            Step::Workload { .. } | Step::WorkloadOff => {
+            Step::Workload { .. } | Step::WorkloadOff | Step::Shop(_) => {
                 Some("the simulated traffic and its keys; only your own commands are sent".into())
             }
             Step::Roll { .. } => Some("`$ roll`; real nodes draw their own random numbers".into()),

@@ -18,6 +18,7 @@
 //! | [`action`], [`planner`] | what an operator can do, and the plans made of it |
 //! | `trial`, `loss` | running a copy of the world, and counting the keys that it loses |
 //! | [`survival`] | the result of each single loss |
+//! | [`shop`] | the main cause of the shop's failures, for the result of a challenge |
 //! | [`report`] | Why's answer as sentences and lines of a script, for front ends and JSON |
 //!
 //! Nothing here changes the session, and no rule reads a sentence or the text of a step.
@@ -40,6 +41,7 @@ pub mod planner;
 pub mod problem;
 pub mod report;
 mod severity;
+pub mod shop;
 pub mod status;
 pub mod survival;
 mod trial;

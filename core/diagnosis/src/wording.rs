@@ -63,6 +63,7 @@ fn client(client: &ClientRecord, names: &Names) -> Message {
     let named = |name: Arg| message!("the client {name}", name);
     match &client.identity {
         Identity::Workload(_) => message!("the workload"),
+        Identity::Shop(_) => message!("the shop"),
         Identity::Simulated(actor, _) => match names.typed(*actor) {
             Actor::Prompt(_) => message!("your client"),
             other => named(other.to_arg()),

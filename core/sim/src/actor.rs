@@ -13,6 +13,7 @@ use crate::client::workload::Workload;
 use crate::client::{Client, ClientEffect, ClientInput};
 use crate::directory::Hosts;
 use crate::redis_cli;
+use crate::shop::Shop;
 
 /// The period of `serverCron` (hz 10).
 pub const TICK: SimDuration = SimDuration::from_millis(100);
@@ -121,6 +122,8 @@ pub enum UserKind {
     Outside,
     /// A redis-cli process.
     RedisCli(redis_cli::Process),
+    /// The shop and its customers.
+    Shop(Box<Shop>),
 }
 
 impl Server {
@@ -180,6 +183,7 @@ impl User {
         match &mut self.who {
             UserKind::Client(client) => client.set_hosts(hosts),
             UserKind::Workload(workload) => workload.set_hosts(&hosts),
+            UserKind::Shop(shop) => shop.hosts = hosts,
             UserKind::RedisCli(_) | UserKind::Outside => {}
         }
     }
@@ -189,6 +193,7 @@ impl User {
         match &mut self.who {
             UserKind::Client(client) => client.handle(now, input, out),
             UserKind::Workload(workload) => workload.handle(now, input, out),
+            UserKind::Shop(shop) => shop.handle(now, input, out),
             UserKind::RedisCli(process) => process.handle(now, input, out),
             UserKind::Outside => {}
         }
@@ -200,6 +205,7 @@ impl User {
         let wanted = match &self.who {
             UserKind::Client(client) => client.wakes_at(),
             UserKind::Workload(workload) => workload.wakes_at(),
+            UserKind::Shop(shop) => shop.wakes_at(),
             UserKind::RedisCli(process) => process.wakes_at(),
             UserKind::Outside => None,
         }?;

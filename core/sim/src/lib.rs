@@ -31,6 +31,7 @@ pub mod redis_cli;
 pub mod requests;
 pub mod scheduler;
 pub mod session;
+pub mod shop;
 pub mod step;
 pub mod trace;
 pub mod wait;

@@ -3,7 +3,7 @@
 //! A node that was not placed has a machine of its own, which has no name. The placement decides
 //! only which nodes fail together; no node can read it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::step::{Domain, Name, Port};
 
@@ -12,6 +12,8 @@ use crate::step::{Domain, Name, Port};
 pub struct Placement {
     machines: BTreeMap<Port, Name>,
     zones: BTreeMap<Name, Name>,
+    /// Every machine that has had a node.
+    known: BTreeSet<Name>,
 }
 
 impl Placement {
@@ -28,6 +30,13 @@ impl Placement {
     /// The zone of a node's machine.
     pub fn zone_of(&self, node: Port) -> Option<&Name> {
         self.zones.get(self.machine_of(node)?)
+    }
+
+    /// The machines outside any zone whose nodes have all moved away.
+    #[doc(hidden)]
+    pub fn vacant(&self) -> impl Iterator<Item = &Name> {
+        let is_empty = |machine: &&Name| self.machines.values().all(|used| used != *machine);
+        self.known.iter().filter(is_empty).filter(|machine| !self.zones.contains_key(machine))
     }
 
     /// All machines and then all zones that have nodes, each with its nodes.
@@ -93,6 +102,7 @@ impl Placement {
             }
         }
         self.machines.extend(nodes.iter().map(|&node| (node, machine.clone())));
+        self.known.insert(machine.clone());
         self.zones.extend(zone.map(|zone| (machine.clone(), zone.clone())));
         Ok(())
     }

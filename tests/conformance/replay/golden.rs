@@ -114,7 +114,11 @@ fn has_addresses(found: &ScriptFile) -> bool {
 fn needs_the_simulator(found: &ScriptFile) -> bool {
     let mut steps = found.source.lines().filter_map(|line| Step::parse(line).ok());
     steps.any(|step| match step {
-        Step::Roll { .. } | Step::Clock { .. } | Step::Workload { .. } | Step::WorkloadOff => true,
+        Step::Roll { .. }
+        | Step::Clock { .. }
+        | Step::Workload { .. }
+        | Step::WorkloadOff
+        | Step::Shop(_) => true,
         Step::Work(step) => !matches!(step, WorkStep::FillDisk(_) | WorkStep::FreeDisk(_)),
         _ => false,
     })

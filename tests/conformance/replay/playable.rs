@@ -65,7 +65,8 @@ fn performs(step: &Step, on: TargetKind) -> bool {
         | Step::Roll { .. }
         | Step::Clock { .. }
         | Step::Workload { .. }
-        | Step::WorkloadOff => false,
+        | Step::WorkloadOff
+        | Step::Shop(_) => false,
         _ => true,
     }
 }

@@ -18,6 +18,7 @@ mod released;
 mod requests;
 mod sentences;
 mod sentinel_faults;
+mod shop;
 mod single_timings;
 mod step_grammar;
 mod survival;

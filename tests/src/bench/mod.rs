@@ -22,6 +22,7 @@ mod playback;
 mod requests;
 mod sandbox;
 mod scale;
+mod shop;
 mod site;
 mod studies;
 mod survival;
@@ -106,9 +107,9 @@ fn report(measures: &[Measurement]) -> io::Result<()> {
 }
 
 /// The benchmark parts that can be selected, as in `make bench PARTS="core groups"`.
-const PARTS: [&str; 11] = [
+const PARTS: [&str; 12] = [
     "requests", "core", "doctor", "site", "class", "age", "clients", "groups", "page", "worker",
-    "studies",
+    "studies", "shop",
 ];
 
 /// Runs the given parts, or all if none is given, and prints the table. Only a full run is written
@@ -139,6 +140,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
             "groups" => measures.extend(groups::measure()?),
             "studies" => measures.extend(studies::measure().await?),
             "worker" => measures.extend(worker::measure().await),
+            "shop" => has_browser = shop::measure().await.map(|found| measures.extend(found)),
             "page" => has_browser = measure_page(&mut measures).await?,
             _ => println!("It needs a system like Linux."),
         }

@@ -118,7 +118,7 @@ pub fn require_real(step: &Step) -> LiveResult {
     match &*step.without_address() {
         Step::Roll { .. } => bail!("a real node draws its own random numbers"),
         Step::Clock { .. } => bail!("processes on one machine share its clock"),
-        Step::Workload { .. } | Step::WorkloadOff => {
+        Step::Workload { .. } | Step::WorkloadOff | Step::Shop(_) => {
             bail!("there is no workload on a real cluster: send commands yourself")
         }
         Step::Work(WorkStep::Data { .. }) => {

@@ -258,9 +258,11 @@ impl Cluster {
             Step::Answer(line) => self.answer_redis_cli(line),
             Step::Interrupt => self.redis_clis.interrupt(&self.names),
             Step::Work(step) => super::work::apply(self, step),
-            Step::Roll { .. } | Step::Clock { .. } | Step::Workload { .. } | Step::WorkloadOff => {
-                require_real(step)
-            }
+            Step::Roll { .. }
+            | Step::Clock { .. }
+            | Step::Workload { .. }
+            | Step::WorkloadOff
+            | Step::Shop(_) => require_real(step),
         }
     }
 

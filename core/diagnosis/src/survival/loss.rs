@@ -9,7 +9,7 @@ use hashslot_base::{NodeId, SimDuration, SlotSet};
 use hashslot_message::{Sentence, sentence};
 use hashslot_node::{Health, Node};
 use hashslot_sim::actor::Process;
-use hashslot_sim::step::{DomainAction, MachineStep, Port, Step};
+use hashslot_sim::step::{DomainAction, MachineStep, Port, ShopStep, Step};
 use hashslot_sim::{Level, Trace, World};
 
 use super::{Loss, NODES_MAX, Reason};
@@ -44,6 +44,9 @@ impl Baseline {
         let mut world = world.clone();
         if world.workload().is_some() {
             world.apply(&Step::WorkloadOff, &mut Trace::new(Level::Off));
+        }
+        if world.shop().is_some() {
+            world.apply(&Step::Shop(ShopStep::Close), &mut Trace::new(Level::Off));
         }
         let claims = world.servers().map(|(.., server)| server.node.own_slots());
         let slots = claims.fold(SlotSet::EMPTY, |all, own| all.with(own));

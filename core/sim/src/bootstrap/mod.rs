@@ -134,6 +134,7 @@ impl World {
             redis_clis: Vec::new(),
             sentinels: setup.sentinel_ports().filter_map(Port::new).collect(),
             workload: None,
+            shop: None,
             external: None,
             past_ids: Vec::new(),
             upgrades: Upgrades::default(),

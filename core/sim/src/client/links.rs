@@ -21,7 +21,7 @@ pub(crate) struct Link {
     has_sent_auth: bool,
     /// Whether READONLY was sent, and no READWRITE after it.
     is_read_only: bool,
-    /// The number of replies to AUTH, READONLY and READWRITE that are still to be dropped.
+    /// The number of replies to AUTH, ASKING, READONLY and READWRITE that are still to be dropped.
     setup_replies: u32,
 }
 
@@ -46,6 +46,11 @@ impl Links {
     }
 
     pub fn open(&mut self, to: Endpoint, out: &mut Vec<ClientEffect>) {
+        self.connect(to, out);
+    }
+
+    /// Like [`Links::open`], for a caller that keeps several connections to one node.
+    pub fn connect(&mut self, to: Endpoint, out: &mut Vec<ClientEffect>) -> ConnId {
         let conn = ConnId(self.opened);
         self.opened += 1;
         self.list.push(Link {
@@ -59,6 +64,7 @@ impl Links {
             setup_replies: 0,
         });
         out.push(ClientEffect::Connect { conn, to });
+        conn
     }
 
     /// Sets the AUTH command, also for the connections that are open.
@@ -84,6 +90,14 @@ impl Links {
             link.setup_replies += 1;
             let name = Bytes::from(if is_read_only { "READONLY" } else { "READWRITE" });
             out.push(ClientEffect::Send { conn, bytes: encode_command(&[name]) });
+        }
+    }
+
+    /// Sends ASKING. Its reply is dropped.
+    pub fn send_asking(&mut self, conn: ConnId, out: &mut Vec<ClientEffect>) {
+        if let Some(link) = self.by_conn(conn) {
+            link.setup_replies += 1;
+            out.push(ClientEffect::Send { conn, bytes: encode_command(&[Bytes::from("ASKING")]) });
         }
     }
 

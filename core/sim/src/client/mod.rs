@@ -20,7 +20,7 @@ pub(crate) mod io;
 pub(crate) mod links;
 pub(crate) mod pending;
 mod push;
-mod read_balancer;
+pub(crate) mod read_balancer;
 mod redirect;
 mod request;
 pub mod slot_cache;

@@ -18,7 +18,7 @@ const REFRESH_AFTER: SimDuration = SimDuration::from_secs(1);
 
 /// The nodes that can serve the reads of each master's slots.
 #[derive(Clone, Debug, Default)]
-pub(super) struct ReadBalancer {
+pub(crate) struct ReadBalancer {
     shards: BTreeMap<Endpoint, Shard>,
     refreshed_at: Option<Time>,
 }
@@ -52,9 +52,17 @@ impl ReadBalancer {
         self.refreshed_at = Some(now);
     }
 
+    /// Returns the nodes of the shard of `master`, beginning one later with each call.
+    pub fn rotate(&mut self, master: Endpoint) -> impl Iterator<Item = Endpoint> {
+        self.shards.get_mut(&master).into_iter().flat_map(|Shard { nodes, turn }| {
+            *turn = (*turn + 1) % nodes.len();
+            nodes[*turn..].iter().chain(&nodes[..*turn]).copied()
+        })
+    }
+
     /// Returns the node for a request to a slot of `master`. A read goes to the next node of the
     /// shard that has not failed it.
-    pub fn pick(&mut self, master: Endpoint, request: &Request) -> Endpoint {
+    pub(super) fn pick(&mut self, master: Endpoint, request: &Request) -> Endpoint {
         let is_read = hashslot_node::spec_of(&request.args).is_some_and(|spec| !spec.is_write());
         let Some(shard) = self.shards.get_mut(&master).filter(|_| is_read) else { return master };
         for _ in 0..shard.nodes.len() {

@@ -70,7 +70,7 @@ impl SlotCache {
     }
 
     /// Like [`SlotCache::from_reply`], with these host names.
-    pub(super) fn resolving(reply: &Reply, asked: Endpoint, hosts: &Hosts) -> Option<SlotCache> {
+    pub(crate) fn resolving(reply: &Reply, asked: Endpoint, hosts: &Hosts) -> Option<SlotCache> {
         let mut runs = Vec::new();
         for entry in elements(reply)? {
             let [first, last, master, ..] = elements(entry)? else {

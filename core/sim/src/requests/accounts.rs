@@ -13,8 +13,11 @@ use super::nodes::{Context, Nodes};
 use super::outages::{Outages, Refused};
 use super::retries::Retries;
 use super::write_log::WriteLog;
-use super::{ClientId, ClientRecord, Identity, Loss, Refusal, Request};
+use super::{
+    ClientId, ClientRecord, Identity, Loss, Outcome, Refusal, Request, Sales, Streak, Visit,
+};
 use crate::actor::UserKind;
+use crate::step::Port;
 
 const SAMPLES_MAX: usize = 16_384;
 const SAMPLE_INTERVAL: SimDuration = SimDuration::from_millis(20);
@@ -37,6 +40,8 @@ pub(super) struct Accounts {
     pub nodes: Nodes,
     pub losses: Losses,
     pub outages: Outages,
+    pub sales: Sales,
+    pub streaks: imbl::Vector<Streak>,
     pub retries: Arc<Retries>,
     pub detector: Arc<Detector>,
     pub samples: imbl::Vector<Sample>,
@@ -61,6 +66,7 @@ impl Accounts {
     pub fn simulated(&mut self, actor: ActorId, context: &Context) -> Sender {
         let identity = match context.user(actor) {
             Some(UserKind::Workload(_)) => Identity::Workload(actor),
+            Some(UserKind::Shop(_)) => Identity::Shop(actor),
             _ => Identity::Simulated(actor, context.network.paths().host(actor).name.clone()),
         };
         self.named(identity, context.now)
@@ -93,23 +99,76 @@ impl Accounts {
         client
     }
 
+    /// Counts a served request of any client but the shop. Samples it if that is `due`.
+    #[inline(always)]
+    pub fn serve(
+        &mut self,
+        sender: Sender,
+        (node, port): (ActorId, Port),
+        request: &Request,
+        due: &mut Time,
+        at: Time,
+    ) {
+        let client = self.active(sender, at);
+        client.counts.served += 1;
+        let is_load = client.is_load();
+        if is_load {
+            self.sales.count(Outcome::Sold, 1, Some(port), at);
+        }
+        self.outages.on_served(sender.program, request, at);
+        if at < *due {
+            return;
+        }
+        let (slot, outcome) = (request.slot(), Outcome::Sold);
+        let throttled = self.sample(sender, node, slot, at);
+        *due = throttled.unwrap_or(at + SAMPLE_INTERVAL);
+        if is_load && throttled.is_none() {
+            self.sales.add_visit(Visit {
+                at,
+                node: Some(port),
+                slot,
+                outcome,
+                redirected_by: None,
+            });
+        }
+    }
+
     pub fn count_refusals(&mut self, sender: Sender, kind: Refusal, count: u64, now: Time) {
         *self.active(sender, now).counts.refusals.entry(kind).or_default() += count;
     }
 
+    /// Counts refused requests of any client but the shop.
     pub fn refuse(&mut self, sender: Sender, refused: Refused, context: &Context) {
+        if self.clients.get(sender.client).is_load() {
+            let (at, slot, outcome) =
+                (context.now, refused.slot, Outcome::TurnedAway(refused.kind));
+            let node = refused.node.and_then(|node| context.port(node));
+            self.sales.count(outcome, refused.count, node, at);
+            self.sales.add_visit(Visit { at, node, slot, outcome, redirected_by: None });
+        }
+        self.add_refusals(sender, refused, context);
+    }
+
+    /// Adds refusals to the counts and outages of their client.
+    pub fn add_refusals(&mut self, sender: Sender, refused: Refused, context: &Context) {
         self.count_refusals(sender, refused.kind, refused.count, context.now);
         if refused.kind.is_outage() {
             self.outages.add(sender, refused, &self.nodes, context);
         }
     }
 
-    /// Samples a served request if that is due. Returns when the next one is.
-    pub fn sample(&mut self, sender: Sender, node: ActorId, slot: Option<Slot>, at: Time) -> Time {
+    /// Samples a served request if that is due. Otherwise returns when the next one is.
+    pub fn sample(
+        &mut self,
+        sender: Sender,
+        node: ActorId,
+        slot: Option<Slot>,
+        at: Time,
+    ) -> Option<Time> {
         let Sender { client, program } = sender;
         self.next_samples.retain(|&(_, due)| at < due);
         if let Some(&(_, due)) = self.next_samples.iter().find(|(of, _)| *of == (program, node)) {
-            return due;
+            return Some(due);
         }
         if self.next_samples.len() == THROTTLED_MAX {
             self.next_samples.remove(0);
@@ -119,7 +178,7 @@ impl Accounts {
             self.samples.pop_front();
         }
         self.samples.push_back(Sample { at, client, slot });
-        at + SAMPLE_INTERVAL
+        None
     }
 
     pub fn memory_bytes(&self) -> usize {
@@ -127,6 +186,8 @@ impl Accounts {
         self.log.memory_bytes()
             + self.history.memory_bytes()
             + self.outages.memory_bytes()
+            + self.sales.memory_bytes()
+            + self.streaks.len() * size_of::<Streak>()
             + self.retries.memory_bytes()
             + self.losses.iter().map(loss_bytes).sum::<usize>()
             + self.samples.len() * size_of::<Sample>()

@@ -106,6 +106,7 @@ impl Accounts {
                 };
                 self.losses.withdraw(write);
                 self.clients.get_mut(write.client).counts.lost -= write.weight;
+                self.revise_sale(write, false, context);
                 Some(Write { position, loss: None, ..*write })
             }
         });
@@ -126,6 +127,12 @@ impl Accounts {
         let trigger = missed.unwrap_or((LossKind::OutdatedMaster, None));
         let judged = self.judge(write, &mut survey, trigger, context);
         self.log.push(judged.as_ref().unwrap_or(write), &self.clients);
+    }
+
+    fn revise_sale(&mut self, write: &Write, is_lost: bool, context: &Context) {
+        if self.clients.get(write.client).is_load() {
+            self.sales.set_lost(is_lost, write.weight, context.port(write.node), write.at);
+        }
     }
 
     /// Returns the new state of a write that is not kept.
@@ -159,6 +166,7 @@ impl Accounts {
             examples: Vec::new(),
         };
         client.counts.lost += write.weight;
+        self.revise_sale(write, true, context);
         let Write { command, key, at: acknowledged_at, .. } = *write;
         let id = self.losses.add(loss, LostWrite { command, key, acknowledged_at });
         Some(Write { loss: Some(id), ..*write })

@@ -24,6 +24,8 @@ impl ClientId {
 pub enum Identity {
     /// The workload.
     Workload(ActorId),
+    /// The shop.
+    Shop(ActorId),
     /// A simulated client or redis-cli, with its name.
     Simulated(ActorId, Arc<str>),
     /// The real connections with this name from CLIENT SETNAME or HELLO.
@@ -63,6 +65,7 @@ impl ClientRecord {
     pub fn name(&self) -> String {
         match &self.identity {
             Identity::Workload(_) => "workload".to_owned(),
+            Identity::Shop(_) => "customers".to_owned(),
             Identity::Simulated(_, name) | Identity::Named(name) | Identity::Library(name) => {
                 name.to_string()
             }
@@ -76,9 +79,16 @@ impl ClientRecord {
         self.actor().is_none()
     }
 
+    /// Whether its requests count as [`super::Sales`].
+    pub(super) fn is_load(&self) -> bool {
+        !matches!(self.identity, Identity::Simulated(..))
+    }
+
     fn actor(&self) -> Option<ActorId> {
         match self.identity {
-            Identity::Workload(actor) | Identity::Simulated(actor, _) => Some(actor),
+            Identity::Workload(actor) | Identity::Shop(actor) | Identity::Simulated(actor, _) => {
+                Some(actor)
+            }
             _ => None,
         }
     }

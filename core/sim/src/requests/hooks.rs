@@ -66,7 +66,7 @@ impl World {
         &self.requests
     }
 
-    fn recorder(&mut self) -> (&mut Links, &mut Accounts, Context<'_>) {
+    pub(super) fn recorder(&mut self) -> (&mut Links, &mut Accounts, Context<'_>) {
         let context = Context {
             now: self.queue.now(),
             epoch: self.setup.epoch,
@@ -81,8 +81,7 @@ impl World {
     pub(crate) fn observe_connect(&mut self, near: (ActorId, ConnId), node: ActorId) {
         let (links, _, context) = self.recorder();
         if let (Some(user), Some(port)) = (context.user(near.0), context.port(node)) {
-            let is_real = matches!(user, UserKind::Outside);
-            links.open(Link::new(near, (node, port), is_real, context.now));
+            links.open(Link::new(near, (node, port), user, context.now));
         }
     }
 
@@ -115,7 +114,7 @@ impl World {
         let has_given_up = match user {
             UserKind::Outside => link.waiting_since.is_some() || link.is_blocked(),
             UserKind::Client(client) => by_client && client.kind() == ClientKind::Aware,
-            UserKind::Workload(_) => by_client,
+            UserKind::Workload(_) | UserKind::Shop(_) => by_client,
             UserKind::RedisCli(_) => false,
         };
         link.on_closed(by_client, accounts, &context);

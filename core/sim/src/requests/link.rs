@@ -18,6 +18,7 @@ use super::outages::Refused;
 use super::request::{RequestReader, spec_of};
 use super::write_log::Write;
 use super::{Answer, KeyName, Observation, Refusal, Request, Seen, UnknownWrite};
+use crate::actor::UserKind;
 use crate::client::{Redirect, parse_redirect};
 use crate::directory::endpoint_of;
 use crate::step::Port;
@@ -48,6 +49,9 @@ pub(super) struct Link {
     /// The node's ID for the connection, once it is accepted.
     pub accepted: Option<ConnId>,
     pub is_real: bool,
+    is_shop: bool,
+    /// The shop's last write and the number of audits at its execution, until it is confirmed.
+    pub held: Option<(Write, u64)>,
     pub sender: Option<Sender>,
     pub waiting_since: Option<Time>,
     /// Whether the node has processed a command since the client last sent.
@@ -67,13 +71,15 @@ pub(super) struct Link {
 }
 
 impl Link {
-    pub fn new(near: (ActorId, ConnId), to: (ActorId, Port), is_real: bool, now: Time) -> Link {
+    pub fn new(near: (ActorId, ConnId), to: (ActorId, Port), user: &UserKind, now: Time) -> Link {
         Link {
             near,
             node: to.0,
             port: to.1,
             accepted: None,
-            is_real,
+            is_real: matches!(user, UserKind::Outside),
+            is_shop: matches!(user, UserKind::Shop(_)),
+            held: None,
             sender: None,
             waiting_since: None,
             was_read: false,
@@ -327,12 +333,11 @@ impl Link {
             return;
         };
         match command.answer {
+            Answer::Served | Answer::Refused(_) if self.is_shop => {
+                self.held = command.write.map(|write| (write, command.audits));
+            }
             Answer::Served => {
-                accounts.active(sender, now).counts.served += 1;
-                accounts.outages.on_served(sender.program, request, now);
-                if now >= self.sample_due {
-                    self.sample_due = accounts.sample(sender, self.node, request.slot(), now);
-                }
+                accounts.serve(sender, (self.node, self.port), request, &mut self.sample_due, now);
                 if let Some(write) = &mut command.write {
                     (write.client, write.at) = (sender.client, now);
                     accounts.acknowledge(write, command.audits, context);
@@ -462,7 +467,8 @@ impl Link {
 
     /// The hashes of the keys whose writes await their acknowledgement.
     pub fn unacknowledged_keys(&self) -> impl Iterator<Item = u64> {
-        self.undelivered.iter().filter_map(|command| Some(command.write?.key?.hash))
+        let writes = self.undelivered.iter().filter_map(|command| command.write);
+        writes.chain(self.held.map(|(write, _)| write)).filter_map(|write| Some(write.key?.hash))
     }
 
     pub fn memory_bytes(&self) -> usize {

@@ -12,6 +12,7 @@
 mod accounts;
 mod audit;
 mod clients;
+mod customers;
 mod history;
 mod hooks;
 mod link;
@@ -24,12 +25,14 @@ mod outcome;
 mod refusal;
 mod request;
 mod retries;
+mod sales;
 mod survey;
 mod write_log;
 
 use hashslot_base::{ActorId, ConnId, SlotSet, Time};
 
 pub use clients::{ClientId, ClientRecord, Identity, Scope};
+pub use customers::Streak;
 pub(crate) use hooks::NodeChange;
 pub use links::Connection;
 pub use mistakes::{Mistake, MistakeKind};
@@ -37,6 +40,7 @@ pub use observation::{Answer, Observation, Seen};
 pub use outcome::{Counts, Loss, LossKind, LostWrite, Outage, UnknownWrite};
 pub use refusal::Refusal;
 pub use request::{KeyName, Request, is_repeatable};
+pub use sales::{Outcome, Sales, Tally, Visit};
 
 /// The outcomes of all requests so far. A clone shares the large parts.
 #[derive(Clone, Debug, Default)]
@@ -73,6 +77,16 @@ impl RequestRecord {
             sum.add(&client.counts);
         }
         sum
+    }
+
+    /// The outcomes of the shop, the workload and real clients together.
+    pub fn sales(&self) -> &Sales {
+        &self.accounts.sales
+    }
+
+    /// The last 256 streaks of customers that the shop did not serve, oldest first.
+    pub fn streaks(&self) -> impl DoubleEndedIterator<Item = &Streak> {
+        self.accounts.streaks.iter()
     }
 
     /// The last 256 losses, oldest first.
@@ -123,6 +137,7 @@ impl RequestRecord {
     /// Estimates the bytes that the record does not share with its `earlier` clone.
     pub(crate) fn bytes_since(&self, earlier: &RequestRecord) -> u64 {
         let log = self.accounts.log.bytes_since(&earlier.accounts.log);
-        (self.links.memory_bytes() + log) as u64
+        let sales = self.accounts.sales.bytes_since(&earlier.accounts.sales);
+        (self.links.memory_bytes() + log + sales) as u64
     }
 }

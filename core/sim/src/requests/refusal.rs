@@ -39,10 +39,14 @@ pub enum Refusal {
     Timeout,
     /// The workload did not send it, because its client was stuck on an earlier request.
     Skipped,
+    /// The shop did not send it, because the server was at its capacity.
+    Overloaded,
+    /// A customer of the shop read a key that the node did not have.
+    Missing,
 }
 
 /// Each kind with its name and its error code, in declaration order.
-const TABLE: [(Refusal, &str, Option<&str>); 17] = [
+const TABLE: [(Refusal, &str, Option<&str>); 19] = [
     (Refusal::ClusterDown, "clusterdown", Some("CLUSTERDOWN")),
     (Refusal::TryAgain, "tryagain", Some("TRYAGAIN")),
     (Refusal::CrossSlot, "crossslot", Some("CROSSSLOT")),
@@ -60,12 +64,14 @@ const TABLE: [(Refusal, &str, Option<&str>); 17] = [
     (Refusal::Closed, "closed", None),
     (Refusal::Timeout, "timeout", None),
     (Refusal::Skipped, "skipped", None),
+    (Refusal::Overloaded, "overloaded", None),
+    (Refusal::Missing, "missing", None),
 ];
 
 impl Refusal {
     /// All kinds, in declaration order.
-    pub const ALL: [Refusal; 17] = {
-        let (mut all, mut index) = ([Refusal::Error; 17], 0);
+    pub const ALL: [Refusal; 19] = {
+        let (mut all, mut index) = ([Refusal::Error; 19], 0);
         while index < all.len() {
             all[index] = TABLE[index].0;
             assert!(all[index] as usize == index);
@@ -86,7 +92,7 @@ impl Refusal {
 
     /// Whether the state of the servers causes it, rather than the request.
     pub fn is_outage(self) -> bool {
-        !matches!(self, Refusal::CrossSlot | Refusal::Denied | Refusal::Error)
+        !matches!(self, Refusal::CrossSlot | Refusal::Denied | Refusal::Error | Refusal::Missing)
     }
 
     /// Whether reads are served meanwhile.

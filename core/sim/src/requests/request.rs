@@ -82,7 +82,7 @@ impl Request {
     }
 
     /// Returns `None` for a command that is no request. That includes each one with a password.
-    pub(super) fn of(spec: &Spec, args: &[Bytes]) -> Option<Request> {
+    pub(crate) fn of(spec: &Spec, args: &[Bytes]) -> Option<Request> {
         let key = match spec.keys.first {
             1 => args.get(1),
             _ => spec.keys_of(args).next(),

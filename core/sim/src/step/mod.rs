@@ -23,6 +23,7 @@ mod print;
 pub(crate) mod prompt;
 pub(crate) mod scan;
 mod shell;
+mod shop;
 mod verbs;
 mod work;
 
@@ -38,6 +39,7 @@ use crate::condition::Condition;
 pub use address::{AddressStep, BUS_OFFSET, ClientPlace, NameTarget, NodeAddress};
 pub use cli_call::CliCall;
 pub use machine::{Domain, DomainAction, MachineStep};
+pub use shop::{Limit, ReadFrom, ShopStep};
 pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
 pub use work::{ByteSize, WorkStep};
 
@@ -114,6 +116,8 @@ pub enum Step {
     Answer(String),
     /// Ends the most recently used redis-cli that is running, as Ctrl-C does.
     Interrupt,
+    /// Opens, closes or configures the shop.
+    Shop(ShopStep),
 }
 
 impl Step {
@@ -470,6 +474,7 @@ impl Step {
             | Step::Undrop
             | Step::Workload { .. }
             | Step::WorkloadOff
+            | Step::Shop(_)
             | Step::Run(_) => Vec::new(),
         }
     }

@@ -63,6 +63,7 @@ impl Step {
                 f.write_str(if *from_replicas { " from replicas" } else { "" })
             }
             Step::Work(step) => step.write(f, quote),
+            Step::Shop(step) => step.write(f, quote),
             Step::WorkloadOff => f.write_str("$ workload off"),
             Step::Config { node, name, value } => {
                 write!(f, "$ config {node} {} {}", name.as_str(), quote(value))

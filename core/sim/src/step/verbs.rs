@@ -13,7 +13,7 @@ use super::machine::{self, DomainAction};
 use super::scan::{Scan, whole_number};
 use super::{
     CliCall, ClientKind, ClockOffset, Condition, DiskState, ForcedSample, Line, MessageKind, Name,
-    PathDirection, Port, Query, Setting, Step, work,
+    PathDirection, Port, Query, Setting, Step, shop, work,
 };
 
 /// One verb of the step grammar.
@@ -102,6 +102,8 @@ pub const VERBS: &[Verb] = verbs![
         or: $ workload off",
         "$ workload 50/s keys 100",
         "clients write and read by themselves", workload;
+    "shop", "$ shop open|close|order|browse|numbers|wait|reads|capacity ...", "$ shop open 30/s",
+        "customers arrive, whether or not the cluster answers", shop::parse;
     "redis-cli", "$ redis-cli ARGUMENTS [&]", "$ redis-cli --cluster fix 127.0.0.1:7000",
         "runs redis-cli, as in a shell; with &, the next step does not wait for it", redis_cli;
     "answer", "$ answer TEXT", "$ answer yes",
@@ -202,7 +204,7 @@ fn run(scan: &mut Scan) -> Result<Line, TextError> {
     Ok(Line::Step(Step::RunUntil { condition, within }))
 }
 
-fn time_of_run(scan: &mut Scan) -> Result<SimDuration, TextError> {
+pub(super) fn time_of_run(scan: &mut Scan) -> Result<SimDuration, TextError> {
     let span = scan.span()?;
     if span > Step::RUN_MAX {
         return Err(
@@ -385,7 +387,7 @@ fn workload(scan: &mut Scan) -> Result<Line, TextError> {
     Ok(Line::Step(Step::Workload { rate_per_second, keys, value_size, hot_percent, from_replicas }))
 }
 
-fn percent(scan: &mut Scan) -> Result<u32, TextError> {
+pub(super) fn percent(scan: &mut Scan) -> Result<u32, TextError> {
     let found = scan.text("percentage")?;
     let percent = found.strip_suffix('%').and_then(whole_number);
     percent.filter(|percent: &u32| (1..=100).contains(percent)).ok_or_else(|| {

@@ -164,6 +164,7 @@ impl World {
                 })?
             }
             Step::Work(step) => self.apply_work(step)?,
+            Step::Shop(step) => self.apply_shop(step)?,
             Step::WorkloadOff => self.stop_workload()?,
             Step::Config { node, name, value } => {
                 let value = String::from_utf8_lossy(value);
@@ -313,7 +314,7 @@ impl World {
         match self.user(actor).map(|user| &user.who) {
             Some(UserKind::Client(client)) => client.unanswered() > 0,
             Some(UserKind::RedisCli(process)) => process.status() == Status::Working,
-            Some(UserKind::Workload(_) | UserKind::Outside) | None => false,
+            Some(UserKind::Workload(_) | UserKind::Shop(_) | UserKind::Outside) | None => false,
         }
     }
 

@@ -71,9 +71,10 @@ impl World {
     pub(super) fn deliver(&mut self, to: ActorId, waiting: PendingInput, trace: &mut Trace) {
         match &*self.actors[usize::from(to.0)] {
             Actor::User(user) => match user.who {
-                UserKind::Client(_) | UserKind::Workload(_) | UserKind::RedisCli(_) => {
-                    self.deliver_to_user(to, waiting, trace)
-                }
+                UserKind::Client(_)
+                | UserKind::Workload(_)
+                | UserKind::Shop(_)
+                | UserKind::RedisCli(_) => self.deliver_to_user(to, waiting, trace),
                 UserKind::Outside => self.deliver_external(to, waiting, trace),
             },
             Actor::Server(server) => match server.process {
@@ -242,9 +243,10 @@ impl World {
             _ => None,
         };
         handler(user, now, effects);
-        let unserved = match &mut user.who {
-            UserKind::Workload(workload) => std::mem::take(&mut workload.unserved),
-            _ => Vec::new(),
+        let (unserved, departures) = match &mut user.who {
+            UserKind::Workload(workload) => (std::mem::take(&mut workload.unserved), Vec::new()),
+            UserKind::Shop(shop) => (Vec::new(), std::mem::take(&mut shop.departures)),
+            _ => (Vec::new(), Vec::new()),
         };
         let origin = match &user.who {
             UserKind::RedisCli(process) => process.origin(),
@@ -258,6 +260,7 @@ impl World {
             trace.push(Event { changed, ..event });
         }
         unserved.into_iter().for_each(|unserved| self.observe_unserved(actor, unserved));
+        departures.into_iter().for_each(|departure| self.observe_departure(actor, departure));
         for effect in effects.drain(..) {
             let by = (actor, because);
             match effect {

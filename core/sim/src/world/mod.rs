@@ -14,6 +14,7 @@ mod redis_cli;
 mod reseed;
 mod run;
 mod sentinels;
+mod shop;
 #[cfg(test)]
 mod tests;
 mod upgrade;
@@ -53,6 +54,7 @@ pub struct World {
     /// The nodes that start as Sentinels: those of the setup, and those added later.
     pub(crate) sentinels: Vec<Port>,
     pub(crate) workload: Option<ActorId>,
+    pub(crate) shop: Option<ActorId>,
     /// The actor for all external clients; created on first use.
     pub(crate) external: Option<ExternalActor>,
     /// The IDs that nodes had before they lost their nodes.conf.

@@ -18,11 +18,11 @@ impl World {
                     server.node.dice_mut().reseed(seed);
                     server.reseed_timer(seed);
                 }
-                Actor::User(user) => {
-                    if let UserKind::Workload(workload) = &mut user.who {
-                        workload.reseed(seed);
-                    }
-                }
+                Actor::User(user) => match &mut user.who {
+                    UserKind::Workload(workload) => workload.reseed(seed),
+                    UserKind::Shop(shop) => shop.reseed(seed),
+                    UserKind::Client(_) | UserKind::Outside | UserKind::RedisCli(_) => {}
+                },
             }
         }
         self.network.paths_mut().reseed(seed);

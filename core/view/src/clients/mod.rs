@@ -130,6 +130,8 @@ pub fn refusal_label(refusal: Refusal) -> Message {
         Refusal::Closed => message!("connection closed"),
         Refusal::Timeout => message!("timeout"),
         Refusal::Skipped => message!("client still waiting"),
+        Refusal::Overloaded => message!("too busy"),
+        Refusal::Missing => message!("key is missing"),
         Refusal::Redirect => message!("redirect not followed"),
         Refusal::Denied => message!("no permission"),
         _ => refusal.code().map_or_else(|| message!("other error"), Message::verbatim),

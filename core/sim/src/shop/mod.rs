@@ -1,0 +1,219 @@
+//! The shop: an open-loop load generator, whose customers arrive whether or not the cluster
+//! answers.
+//!
+//! It behaves like one application with a cluster client. `arrivals` produces the customers,
+//! `router` chooses their nodes, and `calls` sends their commands over the connections of `pool`.
+//! Each customer ends in exactly one [`Outcome`], which goes to the record of requests.
+//!
+//! Difference from Redis: commands take no time here, so a server's capacity is a rate limit in the
+//! shop. The excess is shed, where a real server would answer ever more slowly.
+
+mod arrivals;
+mod calls;
+mod pool;
+mod router;
+pub(crate) mod template;
+
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
+use hashslot_base::{ConnId, SimDuration, SimRng, Time};
+
+use crate::client::slot_cache::SlotCache;
+use crate::client::{ClientEffect, ClientInput, Endpoint};
+use crate::directory::Hosts;
+use crate::requests::{Outcome, Refusal, Request};
+pub use crate::step::{Limit, ReadFrom, ShopStep};
+use arrivals::Arrivals;
+use calls::{Call, Customer};
+use pool::Pool;
+use router::Router;
+
+/// The shop closes when it has written this much, because values are really stored.
+const WRITTEN_BYTES_MAX: u64 = 256 << 20;
+
+/// What the [`ShopStep`]s have set.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Settings {
+    /// The template of a customer's command.
+    pub order: Vec<Bytes>,
+    /// The percentage of the customers who use another template, and that template.
+    pub browse: Option<(u32, Vec<Bytes>)>,
+    /// The greatest value of `<n>`.
+    pub numbers: Option<u32>,
+    /// The replicas that must acknowledge a write; with 0, no WAIT is sent.
+    pub wait_replicas: u32,
+    /// The timeout of WAIT.
+    pub wait_timeout: SimDuration,
+    /// The nodes that get reads.
+    pub reads: ReadFrom,
+    /// The requests per second that each server can take.
+    pub capacity: Option<u32>,
+}
+
+impl Default for Settings {
+    fn default() -> Settings {
+        Settings {
+            order: ["SET", "order:<n>", "paid"].map(Bytes::from).to_vec(),
+            browse: None,
+            numbers: None,
+            wait_replicas: 0,
+            wait_timeout: ShopStep::WAIT_DEFAULT,
+            reads: ReadFrom::Masters,
+            capacity: None,
+        }
+    }
+}
+
+impl Settings {
+    /// The first keys of the templates that have no `<n>`, and whether each is written.
+    pub fn fixed_keys(&self) -> impl Iterator<Item = (&Bytes, bool)> {
+        let templates = self.browse.iter().map(|(_, args)| args).chain([&self.order]);
+        templates.filter_map(|args| template::fixed_key(args))
+    }
+}
+
+/// A customer who has left.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Departure {
+    pub request: Request,
+    pub arrived_at: Time,
+    pub node: Endpoint,
+    /// The connection on which the command was last sent.
+    pub conn: Option<ConnId>,
+    pub redirected_by: Option<Endpoint>,
+    pub outcome: Outcome,
+}
+
+/// The state machine of the shop.
+#[derive(Clone, Debug)]
+pub struct Shop {
+    settings: Settings,
+    arrivals: Arrivals,
+    router: Router,
+    pool: Pool,
+    calls: BTreeMap<ConnId, Call>,
+    /// The customers who wait for the next slot map.
+    parked: Vec<Customer>,
+    written_bytes: u64,
+    pub(crate) hosts: Hosts,
+    /// The world takes these after each input.
+    pub(crate) departures: Vec<Departure>,
+}
+
+impl Shop {
+    /// How long a customer waits for a reply, in addition to the timeout of WAIT.
+    pub const TIMEOUT: SimDuration = SimDuration::from_secs(1);
+
+    pub(crate) fn new(rng: SimRng) -> Shop {
+        Shop {
+            settings: Settings::default(),
+            arrivals: Arrivals::new(rng),
+            router: Router::default(),
+            pool: Pool::default(),
+            calls: BTreeMap::new(),
+            parked: Vec::new(),
+            written_bytes: 0,
+            hosts: Hosts::default(),
+            departures: Vec::new(),
+        }
+    }
+
+    /// The current settings.
+    pub fn settings(&self) -> &Settings {
+        &self.settings
+    }
+
+    /// Whether customers are arriving.
+    pub fn is_open(&self) -> bool {
+        self.arrivals.is_open()
+    }
+
+    /// Whether it is closed, and every customer has left.
+    pub fn is_idle(&self) -> bool {
+        !self.is_open()
+            && self.parked.is_empty()
+            && self.calls.values().all(|call| call.customer.is_none())
+    }
+
+    /// The time of the last opening. A change of the rate is none.
+    pub fn opened_at(&self) -> Option<Time> {
+        self.arrivals.opened_at
+    }
+
+    /// The time at which it has closed, or will close if that is known.
+    pub fn closes_at(&self) -> Option<Time> {
+        self.arrivals.closes_at
+    }
+
+    /// The cached slot map.
+    pub fn map(&self) -> &SlotCache {
+        &self.router.map
+    }
+
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        self.arrivals.rng.reseed(seed);
+    }
+
+    /// Whether it has written as much as it may.
+    pub(crate) fn is_exhausted(&self) -> bool {
+        self.written_bytes > WRITTEN_BYTES_MAX
+    }
+
+    /// Applies a step. `seeds` must not be empty.
+    pub(crate) fn apply(&mut self, step: ShopStep, seeds: Vec<Endpoint>, now: Time) {
+        match step {
+            ShopStep::Open { rate_per_second, limit } => {
+                if self.is_idle() {
+                    self.router = Router::new(seeds);
+                }
+                self.arrivals.open(rate_per_second, limit, now);
+            }
+            ShopStep::Close => self.arrivals.close(now),
+            ShopStep::Order(command) => self.settings.order = command,
+            ShopStep::Browse(browse) => self.settings.browse = browse,
+            ShopStep::Numbers(last) => self.settings.numbers = last,
+            ShopStep::Wait { replicas, timeout } => {
+                (self.settings.wait_replicas, self.settings.wait_timeout) = (replicas, timeout);
+            }
+            ShopStep::Reads(from) => self.settings.reads = from,
+            ShopStep::Capacity(rate) => self.settings.capacity = rate,
+        }
+    }
+
+    pub(crate) fn wakes_at(&self) -> Option<Time> {
+        let calls = self.calls.values().map(|call| call.deadline);
+        let deadlines = calls.chain(self.parked.iter().map(Customer::deadline));
+        deadlines.chain(self.arrivals.wakes_at()).chain(self.refresh_due()).min()
+    }
+
+    fn refresh_due(&self) -> Option<Time> {
+        let is_awaited = !self.parked.is_empty();
+        (is_awaited || self.is_open()).then(|| self.router.refresh_due(is_awaited))
+    }
+
+    pub(crate) fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {
+        match input {
+            ClientInput::Ask(_) => {}
+            ClientInput::Wake => {
+                self.expire(now, out);
+                while let Some(args) = self.arrivals.take(&self.settings, now) {
+                    if let Some(customer) = Customer::new(args, now) {
+                        self.route(customer, now, out);
+                    }
+                }
+            }
+            ClientInput::LinkUp { conn } => self.send(conn, out),
+            ClientInput::LinkRefused { conn } => self.on_end(conn, Refusal::NoConnection, out),
+            ClientInput::LinkClosed { conn } => self.on_end(conn, Refusal::Closed, out),
+            ClientInput::Received { conn, bytes } => self.on_received(conn, &bytes, now, out),
+        }
+        if self.is_exhausted() {
+            self.arrivals.close(now);
+        }
+        if self.refresh_due().is_some_and(|due| due <= now) {
+            let node = self.router.begin_refresh(!self.parked.is_empty(), now);
+            self.call(node, None, now, out);
+        }
+    }
+}

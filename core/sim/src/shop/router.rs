@@ -1,0 +1,105 @@
+//! The choice of a node for each request: the shared slot map, and a rate limit per server.
+//!
+//! The map comes from one node until something fails. So the shop keeps using a master that is cut
+//! off for as long as that answers, and does not return to it afterwards.
+
+use std::collections::BTreeMap;
+
+use hashslot_base::{SimDuration, Slot, Time};
+use hashslot_store::Reply;
+
+use crate::client::Endpoint;
+use crate::client::read_balancer::ReadBalancer;
+use crate::client::slot_cache::SlotCache;
+use crate::directory::Hosts;
+
+const REFRESH_PERIOD: SimDuration = SimDuration::from_millis(500);
+/// The minimum time between two refreshes.
+const REFRESH_GAP: SimDuration = SimDuration::from_millis(100);
+/// The work that a server may be behind before requests are shed.
+const BURST: SimDuration = SimDuration::from_secs(1);
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Router {
+    pub map: SlotCache,
+    /// Whether a node has replied to CLUSTER SLOTS since the opening.
+    pub is_ready: bool,
+    shards: ReadBalancer,
+    /// The known nodes; the map is fetched from the first. Not empty once the shop has opened.
+    sources: Vec<Endpoint>,
+    asked_at: Option<Time>,
+    /// The node that failed last since the previous refresh.
+    suspect: Option<Endpoint>,
+    /// The theoretical arrival time of each server's rate limiter (GCRA).
+    busy_until: BTreeMap<Endpoint, Time>,
+}
+
+impl Router {
+    pub fn new(seeds: Vec<Endpoint>) -> Router {
+        Router { sources: seeds, ..Router::default() }
+    }
+
+    /// The time of the next refresh. `is_awaited` tells that a customer needs it.
+    pub fn refresh_due(&self, is_awaited: bool) -> Time {
+        let gap = if is_awaited || self.suspect.is_some() { REFRESH_GAP } else { REFRESH_PERIOD };
+        self.asked_at.map_or(Time::ZERO, |at| at + gap)
+    }
+
+    /// Returns the node to ask for the map: after a failure, another one than before.
+    pub fn begin_refresh(&mut self, is_awaited: bool, now: Time) -> Endpoint {
+        let suspect = self.suspect.take();
+        if is_awaited || suspect.is_some() {
+            self.sources.rotate_left(1);
+        }
+        if suspect == Some(self.sources[0]) {
+            self.sources.rotate_left(1);
+        }
+        self.asked_at = Some(now);
+        self.sources[0]
+    }
+
+    /// Takes a reply to CLUSTER SLOTS. Returns false if another node should be asked.
+    pub fn on_map(&mut self, reply: &Reply, from: Endpoint, hosts: &Hosts, now: Time) -> bool {
+        self.is_ready = true;
+        let Some(map) = SlotCache::resolving(reply, from, hosts).filter(|map| !map.is_empty())
+        else {
+            self.on_failure(from);
+            return self.map.is_empty();
+        };
+        self.shards.refresh(reply, from, hosts, now);
+        for node in map.nodes() {
+            if !self.sources.contains(&node) {
+                self.sources.push(node);
+            }
+        }
+        self.map = map;
+        true
+    }
+
+    pub fn on_failure(&mut self, node: Endpoint) {
+        self.suspect = Some(node);
+    }
+
+    pub fn master_of(&self, slot: Slot) -> Endpoint {
+        self.map.owner(slot).unwrap_or(self.sources[0])
+    }
+
+    /// Returns the least busy node of the slot's shard, except `failed`. Ties go round-robin.
+    pub fn reader_of(&mut self, slot: Slot, failed: Option<Endpoint>, now: Time) -> Endpoint {
+        let master = self.master_of(slot);
+        let free_at = |node: &Endpoint| self.busy_until.get(node).map_or(now, |&at| at.max(now));
+        let candidates = self.shards.rotate(master).filter(|&node| Some(node) != failed);
+        candidates.min_by_key(free_at).unwrap_or(master)
+    }
+
+    /// Counts a request against the `capacity` per second of `node`; false if it exceeds that.
+    pub fn admit(&mut self, node: Endpoint, capacity: u32, now: Time) -> bool {
+        let until = self.busy_until.entry(node).or_insert(now);
+        let has_room = *until <= now + BURST;
+        if has_room {
+            let cost = SimDuration::from_micros(1_000_000 / u64::from(capacity.max(1)));
+            *until = now.max(*until) + cost;
+        }
+        has_room
+    }
+}

@@ -1,0 +1,76 @@
+//! The days of the challenges in the web app: the time to compute one, and its frame rate.
+//!
+//! Each challenge that is prepared is opened through a link, with its solution as the plan.
+
+use hashslot_core::lab::level::LevelRequest;
+use hashslot_core::lab::{BUILTIN_LEVELS, Player, RequestKind};
+use hashslot_lesson::level::ChallengeRequest;
+
+use super::{Goal, Measurement};
+use crate::browser::{Browser, CliServer, Screen, Theme, Twin};
+
+/// JavaScript that opens the shop. It measures the time until the day plays, the frames per second
+/// while it does, and its length.
+const PLAY_DAY: &str = "
+    window.day = null;
+    const frame = () => new Promise(requestAnimationFrame);
+    const phase = () => document.querySelector('main.level').dataset.phase;
+    (async () => {
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+        const clicked = performance.now();
+        document.querySelector('#open-shop').click();
+        while (phase() === 'plan') await frame();
+        const began = performance.now();
+        let frames = 0;
+        for (; phase() === 'day'; frames += 1) await frame();
+        const seconds = (performance.now() - began) / 1000;
+        window.day = [began - clicked, frames / seconds, seconds];
+    })();
+    return true;";
+
+/// Plays each day; `None` if no browser is available.
+pub async fn measure() -> Option<Vec<Measurement>> {
+    let (server, mut measures) = (CliServer::start(), Vec::new());
+    for (number, level) in (1..).zip(BUILTIN_LEVELS.iter()) {
+        let Some(link) = prepared(level.id) else { continue };
+        let (browser, url) = (Browser::start().await?, format!("{}#{link}", server.url));
+        let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
+        page.find("main.level[data-playing=false] #open-shop").await;
+        page.evaluate(PLAY_DAY).await;
+        // Polling would take time from the frames.
+        tokio::time::sleep(std::time::Duration::from_secs(20)).await;
+        let day = page.wait_for_value("return window.day;").await;
+        let value = |index: usize| day[index].as_f64().expect("the day was played");
+        let name = |what| format!("level {number}: {what}");
+        measures.extend([
+            Measurement::new(name("computing the day"), value(0), "ms", Goal::Under(1_000.0)),
+            Measurement::new(name("frames a second"), value(1).round(), "1/s", Goal::AtLeast(60.0)),
+            Measurement::new(name("the day on the screen"), value(2), "s", Goal::Under(20.0)),
+        ]);
+    }
+    Some(measures)
+}
+
+/// Returns a link to the solved plan of a level; `None` if its challenge is operated.
+fn prepared(id: &str) -> Option<String> {
+    let mut twin = Twin::of_lesson(id);
+    let level = twin.lesson().clone();
+    let (_, task, _) = level.challenge().filter(|(.., challenge)| challenge.pace.is_none())?;
+    let mut player = Player::new(level.clone().into());
+    player.request(ChallengeRequest::Begin).expect("a challenge can begin at once");
+    let mut requests = vec![LevelRequest::Challenge(ChallengeRequest::Begin)];
+    for written in &task.moves {
+        let steps = player.steps_of(&written.what).filter(|steps| !steps.is_empty());
+        let lines = steps.map(|steps| steps.iter().map(ToString::to_string).collect());
+        requests.extend(lines.map(LevelRequest::Act));
+        player.play_move(&written.what).expect("the solution is allowed");
+    }
+    for (choice, option) in player.challenge()?.chosen.into_iter().enumerate() {
+        requests.push(LevelRequest::Challenge(ChallengeRequest::Choose { choice, option }));
+    }
+    for request in requests {
+        twin.request(RequestKind::Level(request));
+        twin.request(RequestKind::CatchUp);
+    }
+    Some(twin.link())
+}
