@@ -88,7 +88,10 @@ impl<'a> Outline<'a> {
             Block::Predict(predict) => self.parts.push(Part::Prediction(predict, range)),
             Block::Quiz(quiz) => self.parts.push(Part::Quiz(quiz)),
             Block::Goal(goal) => self.parts.push(Part::Task(&goal.task, lines(&goal.solution))),
-            Block::Task(task) => self.parts.push(Part::Task(&task.text, lines(&task.solution))),
+            Block::Task(task) => {
+                let moves = task.moves.iter().map(|written| written.what.to_string());
+                self.parts.push(Part::Task(&task.text, moves.collect()));
+            }
             Block::Incident(incident) => {
                 let solution = incident.solution.iter().map(|line| line.action.to_string());
                 self.parts.push(Part::Task(&incident.symptom, solution.collect()));

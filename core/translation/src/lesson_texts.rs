@@ -61,7 +61,14 @@ fn markdown_of(block: &Block) -> Vec<&Markdown> {
         Block::Goal(goal) => [&goal.task].into_iter().chain(&goal.hints).collect(),
         Block::Task(task) => {
             let notes = task.notes.iter().map(|(_, note)| note);
-            [&task.text].into_iter().chain(notes).chain(&task.hints).collect()
+            let stars = task.challenge.iter().flat_map(|challenge| &challenge.stars);
+            let choices = task.challenge.iter().flat_map(|challenge| &challenge.choices);
+            let choices = choices.flat_map(|choice| {
+                let labels = choice.options.iter().map(|option| &option.label);
+                [&choice.question].into_iter().chain(labels)
+            });
+            let card = [&task.text].into_iter().chain(stars.map(|star| &star.text)).chain(choices);
+            card.chain(notes).chain(&task.hints).collect()
         }
         Block::Incident(incident) => {
             let causes = incident.causes.iter();

@@ -3,6 +3,7 @@
 //! Shell input is in `cli/*.in` and the expected output in `cli/*.txt`. To regenerate the golden
 //! files, run the tests with `UPDATE_GOLDEN=1` and review the diff.
 
+mod challenge;
 mod conflicting_options;
 
 use std::fs;

@@ -10,15 +10,16 @@ pub const MARKDOWN: &str = "text.html.markdown";
 pub fn grammar() -> Value {
     let verbs: Vec<String> = VERBS.iter().map(|verb| verb.name.replace('.', "\\.")).collect();
     let verbs = verbs.join("|");
-    let keys =
-        "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep|cause|not";
+    let keys = "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep|cause|not|\
+         button|field|command|note|setup|pace|after|day|choice|star|also|wrong";
     json!({
         "name": "Live blocks of hashslot",
         "scopeName": SCOPE,
         "injectionSelector": format!("L:{MARKDOWN}"),
         "patterns": [{
             "name": "markup.fenced_code.block.markdown",
-            "begin": r"^(`{3,})(lab|predict|quiz|goal|level-task|incident|look)\b([^`]*)$",
+            "begin":
+                r"^(`{3,})(lab|predict|quiz|goal|level-(?:task|challenge)|incident|look)\b([^`]*)$",
             "end": r"^\1`*\s*$",
             "beginCaptures": {
                 "1": { "name": "punctuation.definition.markdown" },

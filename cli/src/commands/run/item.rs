@@ -49,6 +49,23 @@ pub enum Item {
     Solution {
         step: String,
     },
+    /// The challenge of a level.
+    Challenge {
+        line: usize,
+        task: Prose,
+        stars: Vec<Prose>,
+    },
+    /// A way to play the challenge. `role` is its key in the file.
+    Way {
+        role: &'static str,
+        name: String,
+        moves: Vec<String>,
+    },
+    Score {
+        stars: u8,
+        checks: Vec<StarResult>,
+        note: Option<String>,
+    },
     Incident {
         seed: u32,
         symptom: Prose,
@@ -174,6 +191,17 @@ pub struct QuizVerdict {
     /// The feedback on the chosen options.
     pub feedback: Vec<Prose>,
     pub explanation: Prose,
+}
+
+/// A star of a challenge, after a try.
+#[derive(Debug, Serialize)]
+pub struct StarResult {
+    pub text: String,
+    pub is_met: bool,
+    pub value: Option<u64>,
+    /// The name of the cause, which stays when its wording changes.
+    pub reason: Option<&'static str>,
+    pub cause: Option<String>,
 }
 
 /// A goal: a cluster state that the user must reach.

@@ -3,6 +3,7 @@
 //! The core crate's player runs the lesson; this module shows its output and prompts the user for
 //! predictions, quizzes and goals.
 
+mod challenge;
 mod goals;
 mod incident;
 mod item;

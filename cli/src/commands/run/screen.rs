@@ -9,8 +9,8 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{self, CheckResult, IncidentCheck};
 
 use super::item::{
-    CounterRun, Event, GoalVerdict, Item, Prediction, Prose, Question, QuizVerdict, Task, Verdict,
-    WrongOption,
+    CounterRun, Event, GoalVerdict, Item, Prediction, Prose, Question, QuizVerdict, StarResult,
+    Task, Verdict, WrongOption,
 };
 use crate::{event_text, prose};
 
@@ -97,6 +97,13 @@ impl Text<'_> {
             Item::Task { task, .. } => {
                 with_blank_line(prose::paragraph(&task.0, self.terminal, "Your task: ", "  "))
             }
+            Item::Challenge { task, stars, .. } => self.challenge(task, stars),
+            Item::Way { role, name, moves } => {
+                let moves = moves.iter().map(|what| format!("  {what}"));
+                let lines = [format!("{role}: {name}")].into_iter().chain(moves);
+                lines.map(|line| sanitize(line.trim_end()).to_string()).collect()
+            }
+            Item::Score { stars, checks, note } => self.score(*stars, checks, note.as_deref()),
             Item::Solution { step } => vec![format!("  {step}")],
             Item::Hint { text } => {
                 with_blank_line(prose::paragraph(&text.0, self.terminal, "  Hint: ", "  "))
@@ -297,6 +304,31 @@ impl Text<'_> {
         for Prose(text) in texts.filter(|text| !text.0.nodes.is_empty()) {
             lines.extend(prose::paragraph(text, self.terminal, "  ", "  "));
         }
+        with_blank_line(lines)
+    }
+
+    fn challenge(&self, task: &Prose, stars: &[Prose]) -> Vec<String> {
+        let mut lines = prose::paragraph(&task.0, self.terminal, "Challenge: ", "  ");
+        for star in stars {
+            lines.extend(prose::paragraph(&star.0, self.terminal, "  * ", "    "));
+        }
+        with_blank_line(lines)
+    }
+
+    fn score(&self, stars: u8, checks: &[StarResult], note: Option<&str>) -> Vec<String> {
+        let total = format!("{stars} of {} stars", checks.len());
+        let mut lines = vec![self.terminal.paint(Style::Emphasis, &total)];
+        let mut told = Vec::new();
+        for StarResult { text, is_met, value, cause, .. } in checks {
+            let value = value.map(|value| format!(" ({value})")).unwrap_or_default();
+            let row = format!("{}: {text}{value}", if *is_met { "holds" } else { "missed" });
+            lines.extend(prose::sentence(&row, self.terminal, "  "));
+            if let Some(cause) = cause.as_ref().filter(|cause| !told.contains(cause)) {
+                lines.extend(prose::sentence(cause, self.terminal, "    "));
+                told.push(cause);
+            }
+        }
+        lines.extend(note.into_iter().flat_map(|note| prose::sentence(note, self.terminal, "  ")));
         with_blank_line(lines)
     }
 

@@ -1,9 +1,9 @@
-//! The tasks of a level in the terminal: the user types steps until the task is done.
+//! The tasks of a level in the terminal: the user types steps or gestures until the task is done.
 //!
 //! Enter plays the solution, as non-interactive mode does.
 
 use hashslot::failure::Failure;
-use hashslot_core::lesson::Task;
+use hashslot_lesson::format::{Markdown, Move, Task};
 
 use super::item::{Item, Prose};
 use super::learner::UserInput;
@@ -13,7 +13,10 @@ impl Play {
     /// Shows the task, and runs the steps that the user types. Returns when the current block is
     /// another one.
     pub(super) fn task(&mut self, task: &Task) -> Result<(), Failure> {
-        let example = task.solution.first().map(|written| written.step.to_string());
+        if let Some(challenge) = &task.challenge {
+            return self.challenge(task, challenge);
+        }
+        let example = task.moves.first().map(|written| written.what.to_string());
         self.screen.show(&Item::Task { line: task.line, task: Prose(task.text.clone()) })?;
         if !self.learner.is_interactive() {
             return self.solve(task);
@@ -26,20 +29,7 @@ impl Play {
             self.screen.prompt("Your step:")?;
             match self.read_input()? {
                 UserInput::Enter => return self.solve(task),
-                UserInput::Text(text) if text == "hint" => {
-                    let hint = hints.next().map(|hint| hint.plain_text());
-                    self.screen.say(&hint.unwrap_or("There are no more hints.".to_owned()))?;
-                }
-                UserInput::Text(text) if text == "undo" => {
-                    let said = self.player.undo().map(|()| "Undone.".to_owned());
-                    self.screen.say(&said.unwrap_or_else(|why| format!("(refused) {why}")))?;
-                }
-                UserInput::Text(text) => {
-                    self.do_line(&text)?;
-                    if let Some((_, note)) = self.player.task_note().map(|note| &task.notes[note]) {
-                        self.screen.say(&note.plain_text())?;
-                    }
-                }
+                UserInput::Text(text) => self.do_in_task(&text, &mut hints)?,
                 UserInput::Numbers(_) => {
                     self.screen.say(&format!("Type a step, as in {example}"))?
                 }
@@ -48,13 +38,52 @@ impl Play {
         Ok(())
     }
 
+    /// Handles a line that the user has typed in a task or a challenge.
+    pub(super) fn do_in_task(
+        &mut self,
+        text: &str,
+        hints: &mut std::slice::Iter<Markdown>,
+    ) -> Result<(), Failure> {
+        let said = match text {
+            "hint" => hints.next().map_or("There are no more hints.".into(), Markdown::plain_text),
+            "undo" => match self.player.undo() {
+                Ok(()) => "Undone.".to_owned(),
+                Err(why) => format!("(refused) {why}"),
+            },
+            "moves" => {
+                let lines = self.player.all_moves().iter().map(Move::to_string).collect();
+                return Ok(self.screen.show(&Item::Printed { lines })?);
+            }
+            _ => {
+                match Move::parse(text) {
+                    Ok(what) => self.do_move(&what)?,
+                    Err(_) => self.do_line(text)?,
+                }
+                let Some((task, note)) = self.player.task().zip(self.player.task_note()) else {
+                    return Ok(());
+                };
+                task.notes[note].1.plain_text()
+            }
+        };
+        Ok(self.screen.say(&said)?)
+    }
+
+    fn do_move(&mut self, what: &Move) -> Result<(), Failure> {
+        let from = self.player.session().position();
+        let lines =
+            self.player.play_move(what).unwrap_or_else(|why| vec![format!("(refused) {why}")]);
+        self.show_events(from)?;
+        Ok(self.screen.show(&Item::Printed { lines })?)
+    }
+
     /// Takes the user's steps in this task back, and plays the solution.
     fn solve(&mut self, task: &Task) -> Result<(), Failure> {
         self.player.restart_task();
-        for written in &task.solution {
-            let step = written.step.to_string();
-            self.screen.show(&Item::Solution { step: step.clone() })?;
-            self.do_line(&step)?;
+        for written in &task.moves {
+            for step in self.player.steps_of(&written.what).unwrap_or_default() {
+                self.screen.show(&Item::Solution { step: step.to_string() })?;
+            }
+            self.do_move(&written.what)?;
             if !self.is_at(task) {
                 return Ok(());
             }

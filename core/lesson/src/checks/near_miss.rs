@@ -59,6 +59,8 @@ fn intended_kind(tag: &str, rows: &[SourceLine]) -> Option<&'static str> {
     let first = rows.first().map_or("", |row| row.text);
     if rows.iter().filter(|row| is_option(row.text)).count() >= 2 {
         Some(if has("ask:") { "predict" } else { "quiz" })
+    } else if has("star:") && has("solution:") {
+        Some("level-challenge")
     } else if has("when:") && has("solution:") {
         Some(if has("fault:") { "incident" } else { "goal" })
     } else if is_near("lab") && Line::has_prompt(first) {

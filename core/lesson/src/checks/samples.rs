@@ -19,6 +19,49 @@ This cluster has three masters. Each master has one replica.
 
 ";
 
+/// The text of a new level: the start of a tour, and a challenge that passes its test.
+pub const NEW_LEVEL: &str = "---
+format: 1
+redis: \"7.0\"
+title: My level
+about: Say in one sentence what your students learn.
+minutes: 5
+misconception: \"Write here what many people believe, and what is wrong.\"
+cluster: { masters: 3, node-timeout: 2s, seed: 1 }
+---
+
+# My level
+
+Your shop runs on three masters.
+
+```level-challenge
+Tonight, one of the three masters will die. Keep the shop open.
+layers: shop
+day: shop open 20/s for 12s
+  run 3s
+  kill <master of 8000>
+tools: add master, add replica, balance
+star: The shop is open in the morning
+  stopped masters = 0
+star: Turn away at most 80
+  turned away <= 80
+star: Use at most 6 servers
+  servers <= 6
+hint: Who can take over from a dead master?
+solution: add replica 7000
+  add replica 7001
+  add replica 7002
+wrong: one more master
+  add master
+  balance
+```
+
+A replica takes over from a dead master. More masters do not help.
+";
+
+/// The instruction of a new task.
+pub const TASK: &str = "Say here what students should do.";
+
 /// The question of a new prediction or quiz.
 pub const QUESTION: &str = "Write your question here.";
 /// The options of a new quiz.
@@ -41,7 +84,10 @@ pub const HINT: &str = "Write here where to look first.";
 pub const DEBRIEF: &str = "Explain the cause here. Students see this at the end.";
 
 /// All sample texts, as `(prefix, text)`. The text counts as a sample only after its prefix.
-const ALL: [(&str, &str); 15] = [
+const ALL: [(&str, &str); 18] = [
+    ("title: ", "My level"),
+    ("# ", "My level"),
+    ("", TASK),
     ("title: ", "My lesson"),
     ("# ", "My lesson"),
     ("", "Say in one sentence what your students learn."),

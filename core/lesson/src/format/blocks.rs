@@ -62,6 +62,7 @@ const KINDS: &[(&str, Read)] = &[
     ("incident", incident::read),
     // Not `task`: released lessons may have plain code blocks with that tag.
     ("level-task", task::read),
+    ("level-challenge", task::read_challenge),
 ];
 
 /// The first words of the info strings of interactive blocks.

@@ -46,6 +46,58 @@ pub enum TaskFlaw {
     Idle,
     /// A condition is false after the solution has run.
     Missed,
+    /// No button or field can send the command of a reply condition.
+    Unreachable,
+    /// No control of the challenge makes this move.
+    NotOffered,
+    /// A solution misses a star. For each star: whether it holds, and its number.
+    StarMissed([(bool, Option<u64>); 3]),
+    /// A wrong way gets all stars.
+    WrongWins([(bool, Option<u64>); 3]),
+    /// Doing nothing gets a star.
+    IdleStar([(bool, Option<u64>); 3]),
+}
+
+impl TaskFlaw {
+    fn message_and_help(self) -> (&'static str, String) {
+        let with_stars = |advice: &str, stars: [(bool, Option<u64>); 3]| {
+            let rows = stars.into_iter().zip(1..).map(|((is_met, value), number)| {
+                let value = value.map(|value| format!(", with {value}")).unwrap_or_default();
+                format!("star {number}: {}{value}\n", if is_met { "holds" } else { "missed" })
+            });
+            rows.collect::<String>() + advice
+        };
+        match self {
+            TaskFlaw::Idle => (
+                "this task is done by waiting",
+                "add a condition that is not true by itself".into(),
+            ),
+            TaskFlaw::Missed => (
+                "the solution does not finish this task",
+                "all conditions must be true after one step; `hashslot run` plays it".into(),
+            ),
+            TaskFlaw::Unreachable => (
+                "no button or field sends this command",
+                "write the same words here as in the button or field".into(),
+            ),
+            TaskFlaw::NotOffered => (
+                "no control makes this move",
+                "write a gesture, as in `add replica 7001`, or add a `command:` for it".into(),
+            ),
+            TaskFlaw::StarMissed(stars) => (
+                "this solution does not get three stars",
+                with_stars("change its moves or the stars; `hashslot run` plays it", stars),
+            ),
+            TaskFlaw::WrongWins(stars) => (
+                "this wrong way gets three stars",
+                with_stars("make a star stricter, or list this way under `also:`", stars),
+            ),
+            TaskFlaw::IdleStar(stars) => (
+                "doing nothing gets a star",
+                with_stars("give the first star a condition that needs a move", stars),
+            ),
+        }
+    }
 }
 
 /// The reason why a goal failed validation.
@@ -208,13 +260,9 @@ impl Finding {
                 let (message, help) = flaw.message_and_help();
                 (*line, message, help)
             }
-            Finding::Task { line, flaw: TaskFlaw::Idle } => {
-                let help = "add a condition that is not true by itself";
-                (*line, "this task is done by waiting".to_owned(), help.to_owned())
-            }
-            Finding::Task { line, flaw: TaskFlaw::Missed } => {
-                let help = "all conditions must be true after one step; `hashslot run` plays it";
-                (*line, "the solution does not finish this task".to_owned(), help.to_owned())
+            Finding::Task { line, flaw } => {
+                let (message, help) = flaw.message_and_help();
+                (*line, message.to_owned(), help)
             }
             Finding::Goal { line, flaw } => {
                 let (message, help) = flaw.message_and_help();

@@ -150,7 +150,7 @@ const SENTINEL_KEYS: Keys = &[
 
 /// The keys of the `cluster` mapping, each with an example.
 #[rustfmt::skip]
-const STAGE_KEYS: Keys = &[
+pub(super) const STAGE_KEYS: Keys = &[
     ("masters", "masters: 3"),
     ("replicas", "replicas: 1"),
     ("empty", "empty: 6"),
@@ -397,7 +397,7 @@ fn check_servers(written: &Located<String>, diagnostics: &mut Diagnostics) -> Op
 }
 
 /// Parses the `cluster` mapping: a formed cluster, or empty nodes.
-fn read_stage(
+pub(super) fn read_stage(
     mut settings: Settings,
     diagnostics: &mut Diagnostics,
 ) -> Result<Option<Stage>, SettingsError> {

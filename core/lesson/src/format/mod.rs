@@ -1,8 +1,8 @@
 //! Lessons: Markdown files that are read, played and tested.
 //!
 //! A lesson is readable in any Markdown viewer. Its front matter defines the stage; its fenced
-//! `lab`, `predict`, `quiz`, `goal`, `level-task`, `incident` and `look` blocks are live; the rest
-//! is prose.
+//! `lab`, `predict`, `quiz`, `goal`, `level-task`, `level-challenge`, `incident` and `look` blocks
+//! are live; the rest is prose.
 //! [`Lesson::parse`] returns a [`Lesson`], or all diagnostics with their positions. A `Runner`
 //! plays the lesson as a sans-IO state machine: the driver calls `Runner::next` for the next
 //! action and reports the result, so the same runner works with a simulated world, a terminal or a
@@ -67,7 +67,12 @@ pub use predict::{Choice, LessonStep, Predict};
 pub use quiz::{Marks, Quiz, QuizOption};
 pub use setup::setup_of;
 pub use staging::Staging;
-pub use task::{Comparison, Control, Gesture, GestureTool, Measure, Task, TaskCondition};
+pub use task::{
+    Challenge, CommandForm, Comparison, Control, Decision, DecisionOption, Gesture, GestureTool,
+    HiddenStep, Measure, Move, Object, Play, Recipient, Star, Task, TaskCondition, Way,
+    WrittenMove,
+};
+pub(crate) use task::{EVERY_NODE, SlotRole};
 pub use update::{ErrorCodes, update};
 pub use variant::replace_words;
 

@@ -67,6 +67,13 @@ impl Names {
         }
     }
 
+    /// Records a node that a gesture adds, at the next free port.
+    pub fn add_next_node(&mut self) {
+        if let Some(nodes) = &mut self.nodes {
+            nodes.extend(nodes.last().and_then(|last| Port::new(last.number() + 1)));
+        }
+    }
+
     fn add_node(&mut self, port: Port, row: SourceLine, diagnostics: &mut Diagnostics) {
         let is_new = self.nodes.as_mut().is_none_or(|nodes| nodes.insert(port));
         if !is_new {

@@ -84,7 +84,9 @@ pub(super) fn live_lines(kind: &str, lines: &[&str]) -> Vec<String> {
     let normalize = |(index, line): (usize, &&str)| match kind {
         "look" => narrowed(line),
         "goal" => goal_line(indented(line)),
-        "level-task" => goal_line(with_key(indented(line), &super::task::KEY_NAMES)),
+        "level-task" | "level-challenge" => {
+            goal_line(with_key(indented(line), &super::task::key_names(kind != "level-task")))
+        }
         "incident" => goal_line(with_key(indented(line), &super::incident::KEY_NAMES)),
         // Skip line 0, the question: a leading `（ ）` there is a blank to fill, not an option.
         "quiz" if index > 0 && !is_explanation => {

@@ -82,8 +82,10 @@ fn read_names(written: &Located<String>, diagnostics: &mut Diagnostics) -> Vec<(
     pairs
 }
 
-/// The default layers when there are no steps to infer them from: a saved run, or a served cluster.
-const DEFAULT_LAYERS: [Layer; 4] = [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions];
+/// The default layers when there are no steps to infer them from: a saved run, a served cluster,
+/// or a level that is solved by gestures.
+const DEFAULT_LAYERS: [Layer; 5] =
+    [Layer::Keys, Layer::Clients, Layer::Messages, Layer::Opinions, Layer::Shop];
 
 impl Lesson {
     /// Returns the layers that the stage shows initially.
@@ -92,7 +94,7 @@ impl Lesson {
             return layers;
         }
         let steps: Vec<&Step> = self.blocks.iter().flat_map(steps_of).collect();
-        if steps.is_empty() {
+        if steps.is_empty() || self.tasks().any(|task| task.moves.len() > task.solution.len()) {
             return DEFAULT_LAYERS.into_iter().collect();
         }
         steps.into_iter().flat_map(step_layers).collect()
@@ -136,9 +138,10 @@ fn step_layers(step: &Step) -> Vec<Layer> {
         Step::Work(_) => vec![Layer::Disk],
         Step::Client { .. } => vec![Layer::Clients],
         Step::Workload { hot_percent: 0, from_replicas: false, .. } => {
-            vec![Layer::Clients, Layer::Keys]
+            vec![Layer::Clients, Layer::Keys, Layer::Shop]
         }
-        Step::Workload { .. } => vec![Layer::Clients, Layer::Keys, Layer::Requests],
+        Step::Workload { .. } => vec![Layer::Clients, Layer::Keys, Layer::Requests, Layer::Shop],
+        Step::Shop(_) => vec![Layer::Shop],
         Step::RunUntil { condition: Condition::Knows { .. }, .. } => vec![Layer::Messages],
         Step::Kill(_)
         | Step::Terminate(_)
@@ -188,7 +191,7 @@ mod tests {
     #[test]
     fn layers_are_inferred_from_the_steps() {
         assert_eq!(layers("", "> SET memory save"), ["keys", "clients"]);
-        assert_eq!(layers("", "$ workload 5/s hot 50%"), ["keys", "clients", "requests"]);
+        assert_eq!(layers("", "$ workload 5/s hot 50%"), ["keys", "clients", "requests", "shop"]);
         assert_eq!(layers("", "$ kill 7001"), ["messages", "opinions"]);
         assert_eq!(layers("", "$ config 7000 maxmemory 1mb"), ["memory"]);
         assert_eq!(layers("", "7000> config set APPENDONLY no"), ["clients", "disk"]);

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use hashslot_node::Node;
-use hashslot_sim::World;
 use hashslot_sim::step::{Domain, Port};
+use hashslot_sim::{Session, World};
 use hashslot_view as view;
 use hashslot_view::scene::request_counts;
 
@@ -16,6 +16,8 @@ use crate::format::Measure;
 pub struct Counters<'a> {
     /// The nodes that were replicas when it began.
     pub replicas: &'a [Port],
+    pub moves: u32,
+    pub moved_keys: u64,
 }
 
 impl Evidence<'_> {
@@ -27,67 +29,100 @@ impl Evidence<'_> {
                 .filter(|(port, node)| node.is_master() && !strangers.contains(&port.number()))
         };
         let stopped = || world.servers().filter(|(.., server)| !server.is_running());
-        let has_replica = |master: &Node| {
-            running(world).any(|(_, node)| {
-                node.master() == Some(master.known_as()) && node.replication().is_connected()
-            })
-        };
-        let count = match measure {
-            Measure::Nodes => running(world).count(),
-            Measure::Masters => masters().count(),
-            Measure::Replicas => running(world).filter(|(_, node)| !node.is_master()).count(),
-            Measure::StoppedNodes => stopped().count(),
+        let sales = world.requests().sales().total();
+        match measure {
+            Measure::Nodes => count(running(world)),
+            Measure::Servers => count(world.servers()),
+            Measure::Masters => count(masters()),
+            Measure::Replicas => count(running(world).filter(|(_, node)| !node.is_master())),
+            Measure::StoppedNodes => count(stopped()),
+            Measure::Stopped(node) => count(stopped().filter(|&(_, port, _)| port == node)),
             Measure::StoppedMasters => {
                 let ring = view::stage(world).ring;
                 let owns = |port: Port| ring.iter().any(|arc| arc.owner == Some(port.number()));
-                stopped().filter(|&(_, port, _)| owns(port)).count()
+                count(stopped().filter(|&(_, port, _)| owns(port)))
             }
             Measure::MastersWithoutSlots => {
-                masters().filter(|(_, node)| node.own_slots().is_empty()).count()
+                count(masters().filter(|(_, node)| node.own_slots().is_empty()))
             }
             Measure::MastersWithoutKeys => {
-                masters().filter(|(_, node)| node.keyspace().is_empty()).count()
+                count(masters().filter(|(_, node)| node.keyspace().is_empty()))
             }
             Measure::MastersWithoutReplica => {
-                masters().filter(|(_, node)| !has_replica(node)).count()
+                count(masters().filter(|(_, node)| !has_replica(world, node)))
             }
             Measure::Failovers => {
-                masters().filter(|(port, _)| self.counters.replicas.contains(port)).count()
+                count(masters().filter(|(port, _)| self.counters.replicas.contains(port)))
             }
-            Measure::CutLinks => {
-                let cuts = view::stage(world).faults.into_iter().filter(|fault| fault.is_cut);
-                let pairs = cuts.map(|cut| (cut.from.min(cut.to), cut.from.max(cut.to)));
-                pairs.collect::<BTreeSet<_>>().len()
-            }
-            Measure::OpenSlots => {
-                let open = running(world).flat_map(|(_, node)| node.open_slots());
-                open.map(|(slot, _)| slot).collect::<BTreeSet<_>>().len()
-            }
+            Measure::CutLinks => cut_links(world),
+            Measure::OpenSlots => open_slots(world),
             Measure::Machines => {
                 let domains = world.placement().domains().into_keys();
-                domains.filter(|domain| matches!(domain, Domain::Machine(_))).count()
+                count(domains.filter(|domain| matches!(domain, Domain::Machine(_))))
             }
-            Measure::KeysOn(port) => world.node(port).map_or(0, |node| node.keyspace().len()),
-            Measure::MostMemory => {
-                let share = |(_, node): (Port, &Node)| {
-                    percent(node.gauges().used_memory, node.config().memory_max)
-                };
-                return running(world).map(share).max().unwrap_or(0);
+            Measure::KeysOn(port) => {
+                world.node(port).map_or(0, |node| node.keyspace().len() as u64)
             }
-            Measure::MostRequests => {
-                let trace = self.session.trace();
-                let counts = request_counts(world, trace, trace.len());
-                let counts = counts.iter().map(|&(_, count)| count);
-                return percent(counts.clone().max().unwrap_or(0), counts.sum());
+            Measure::SlotsOn(port) => {
+                world.node(port).map_or(0, |node| node.own_slots().len().into())
             }
-        };
-        count as u64
+            Measure::RestartsOf(port) => {
+                let server = world.find(port).and_then(|actor| world.server(actor));
+                server.map_or(0, |server| server.incarnation.into())
+            }
+            Measure::MostMemory => most_memory(world),
+            Measure::MostRequests => most_requests(self.session),
+            Measure::Sold => sales.sold,
+            Measure::TurnedAway => sales.turned_away,
+            Measure::Unconfirmed => sales.unconfirmed,
+            Measure::Lost => sales.lost,
+            Measure::Moves => self.counters.moves.into(),
+            Measure::MovedKeys => self.counters.moved_keys,
+            Measure::Redirects => self.steps.iter().map(|step| u64::from(step.redirects())).sum(),
+        }
     }
+}
+
+fn count(items: impl Iterator) -> u64 {
+    items.count() as u64
 }
 
 fn running(world: &World) -> impl Iterator<Item = (Port, &Node)> {
     let servers = world.servers().filter(|(.., server)| server.is_running());
     servers.map(|(_, port, server)| (port, &server.node))
+}
+
+fn has_replica(world: &World, master: &Node) -> bool {
+    running(world).any(|(_, node)| {
+        node.master() == Some(master.known_as()) && node.replication().is_connected()
+    })
+}
+
+fn cut_links(world: &World) -> u64 {
+    let cuts = view::stage(world).faults.into_iter().filter(|fault| fault.is_cut);
+    let pairs = cuts.map(|cut| (cut.from.min(cut.to), cut.from.max(cut.to)));
+    pairs.collect::<BTreeSet<_>>().len() as u64
+}
+
+fn open_slots(world: &World) -> u64 {
+    let open = running(world).flat_map(|(_, node)| node.open_slots());
+    open.map(|(slot, _)| slot).collect::<BTreeSet<_>>().len() as u64
+}
+
+fn most_memory(world: &World) -> u64 {
+    let share = |node: &Node| percent(node.gauges().used_memory, node.config().memory_max);
+    running(world).map(|(_, node)| share(node)).max().unwrap_or(0)
+}
+
+fn most_requests(session: &Session) -> u64 {
+    let (world, sales) = (session.world(), session.world().requests().sales());
+    let counts: Vec<u64> = if world.shop().is_some() {
+        world.servers().map(|(_, port, _)| sales.at_node(port).all()).collect()
+    } else {
+        let recent = request_counts(world, session.trace(), session.position());
+        recent.into_iter().map(|(_, count)| count).collect()
+    };
+    percent(counts.iter().copied().max().unwrap_or(0), counts.iter().sum())
 }
 
 /// Returns `part` as a percentage of `all`, rounded down as in the UI's gauges; 0 if `all` is 0.

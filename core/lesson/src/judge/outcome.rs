@@ -106,6 +106,13 @@ impl StepOutcome {
         forms.any(|step| wanted.is_answered_by(step, &self.printed))
     }
 
+    /// The MOVED and ASK replies to the step, whether or not they were followed.
+    pub(crate) fn redirects(&self) -> u32 {
+        let Some(Reply::Error(error)) = &self.reply else { return self.redirects_followed };
+        let is_redirect = matches!(error.split(' ').next(), Some("MOVED" | "ASK"));
+        self.redirects_followed + u32::from(is_redirect)
+    }
+
     /// What the step costs in `goal`. A rejected step costs nothing.
     pub(crate) fn cost(&self, goal: &Goal) -> u32 {
         if self.refusal.is_some() { 0 } else { goal.price(&self.step, self.redirects_followed) }

@@ -4,16 +4,44 @@
 //! (`rest`), and the task's conditions are evaluated. So a level has no clock of its
 //! own, and plays the same on the page, in the terminal and in tests. `solved`
 //! converts a level into an ordinary lesson, which can be replayed on real servers.
+//!
+//! The tasks are the level's *tour*. Its *challenge* is one more task, on a session of its own.
+//! After the learner's moves (`offers`, `rules`), a `day` is played and gets a `score`.
 
+mod challenge;
+mod day;
+mod offers;
+mod operator;
 mod rest;
+mod rules;
+mod score;
 mod solved;
 
 use hashslot_base::Time;
 use hashslot_sim::Session;
 use hashslot_sim::step::{ClientName, Port, Step};
 
+use crate::format::{Mismatch, Move};
 use crate::judge::{Counters, Evidence, StepOutcome};
+pub use challenge::{ChallengeRequest, ChallengeState};
+pub(crate) use day::{close_shop, run_hidden};
+pub(crate) use offers::Board;
+pub use offers::Offer;
 pub(crate) use rest::{REST_MIN, time_to_rest};
+pub use score::{Score, StarState};
+
+/// The kinds of action. A tour has only moves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ActionKind {
+    /// A gesture or a typed step.
+    Move,
+    /// A read, which a challenge does not count.
+    Look,
+    /// The start of a challenge. Earlier actions belong to another session.
+    Begin,
+    /// The day of a challenge, at the learner's request.
+    Day,
+}
 
 /// An action of the learner, with its result.
 #[derive(Clone, Debug)]
@@ -36,9 +64,37 @@ pub struct Action {
     pub met: Vec<bool>,
     /// The index in `Task::notes` of the feedback that applied after the action, if any.
     pub note: Option<usize>,
+    /// The kind of action.
+    pub kind: ActionKind,
+    /// The steps as moves: their gesture, or else each step.
+    pub moves: Vec<Move>,
+    /// The score, if a try at the challenge has ended with this action.
+    pub score: Option<Score>,
+    /// The challenge's hidden steps that failed during this action.
+    pub(crate) failures: Vec<Mismatch>,
 }
 
 impl Action {
+    /// An action without steps, at the end of `session`.
+    pub(crate) fn at(session: &Session, block: usize, kind: ActionKind) -> Action {
+        let replicas = session.world().servers().filter(|(.., server)| !server.node.is_master());
+        Action {
+            block,
+            steps: Vec::new(),
+            replicas: replicas.map(|(_, port, _)| port).collect(),
+            span: (session.now(), session.now()),
+            rested: session.now(),
+            until: session.trace().len(),
+            moved_keys: None,
+            met: Vec::new(),
+            note: None,
+            kind,
+            moves: Vec::new(),
+            score: None,
+            failures: Vec::new(),
+        }
+    }
+
     /// Whether the action has sent a Redis command of the learner.
     pub fn has_commands(&self) -> bool {
         self.steps.iter().any(|done| done.step.sent_command().is_some())
@@ -54,6 +110,20 @@ impl Action {
 
 /// The evidence of the `actions` of one task.
 pub(crate) fn evidence<'a>(session: &'a Session, actions: &'a [Action]) -> Evidence<'a> {
-    let counters = Counters { replicas: actions.first().map_or(&[], |first| &first.replicas) };
+    let counters = Counters {
+        replicas: actions.first().map_or(&[], |first| &first.replicas),
+        moves: moves_in(actions),
+        moved_keys: actions.iter().filter_map(|action| action.moved_keys).sum(),
+    };
     Evidence { counters, ..Evidence::new(session, actions.iter().flat_map(|action| &action.steps)) }
+}
+
+/// Counts the moves of `actions`. As in a goal, a followed redirect is one more, and the answers
+/// to redis-cli are free.
+pub(crate) fn moves_in(actions: &[Action]) -> u32 {
+    let cost = |action: &Action| {
+        let moves = action.moves.iter().filter(|what| !matches!(what, Move::Step(Step::Answer(_))));
+        moves.count() as u32 + action.steps.iter().map(|done| done.redirects_followed).sum::<u32>()
+    };
+    actions.iter().filter(|action| action.kind == ActionKind::Move).map(cost).sum()
 }

@@ -12,7 +12,7 @@ const REST_MAX: SimDuration = SimDuration::from_secs(120);
 /// The minimum time that no node's state may change for the cluster to count as stable. It exceeds
 /// the default `repl-diskless-sync-delay`, so that a pending full sync is not missed.
 const QUIET_MIN: SimDuration = SimDuration::from_secs(8);
-/// The time allowed for the workload generator to discover new nodes.
+/// The time allowed for the workload or the shop to discover new nodes.
 const WORKLOAD_DELAY: SimDuration = SimDuration::from_secs(2);
 
 /// The part of a running node's state that is compared to detect changes: no counters or timers.
@@ -48,6 +48,11 @@ pub fn time_to_rest(world: &World) -> SimDuration {
         }
     }
     let has_workload = world.workload().is_some_and(|(_, workload)| workload.is_running());
-    let after = if has_workload { WORKLOAD_DELAY + REQUEST_WINDOW } else { REST_MIN };
+    let has_customers = world.shop().is_some_and(|(_, shop)| shop.is_open());
+    let after = match (has_workload, has_customers) {
+        (true, _) => WORKLOAD_DELAY + REQUEST_WINDOW,
+        (false, true) => WORKLOAD_DELAY,
+        (false, false) => REST_MIN,
+    };
     changed.since(world.now()) + after
 }

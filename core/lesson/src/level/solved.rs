@@ -16,17 +16,21 @@ const MARGIN: SimDuration = SimDuration::from_secs(4);
 impl Lesson {
     /// Returns the lesson with a `lab` block in place of each task: the steps of its solution, and
     /// the waits after them. A step that meets a reply condition is expected to print that reply.
+    /// A challenge is left out, since it has another cluster.
     #[must_use]
     pub fn solved(&self) -> Lesson {
         let mut solved = self.clone();
-        if !self.is_level() {
+        if let Some((block, ..)) = self.challenge() {
+            solved.blocks.truncate(block);
+        }
+        if !solved.is_level() {
             return solved;
         }
-        let player = Player::test(self.clone().into());
+        let player = Player::test(solved.clone().into());
         for (index, block) in solved.blocks.iter_mut().enumerate() {
             let Some(task) = self.task(index) else { continue };
             let actions = player.actions().iter().filter(|action| action.block == index);
-            let played = actions.zip(&task.solution);
+            let played = actions.zip(&task.moves);
             let exchanges = played.flat_map(|(action, step)| exchanges(task, action, step.line));
             let (line, place) = (task.line, BlockTarget::Anywhere);
             *block = Block::Lab(Lab {

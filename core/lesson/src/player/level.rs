@@ -1,23 +1,20 @@
-//! `Player` methods for game levels: learner actions, undo, and task validation.
+//! `Player` methods for game levels: learner actions and undo.
 
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use hashslot_base::SimDuration;
 use hashslot_message::Message;
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, World};
 
 use super::Player;
-use crate::format::{Finding, Flaw, Task, TaskFlaw};
+use crate::format::{Measure, Move, Task};
 use crate::judge::StepOutcome;
-use crate::level::{Action, evidence, time_to_rest};
+use crate::level::{Action, ActionKind, evidence, moves_in, time_to_rest};
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
 
 /// The maximum number of actions in a level. Bounds undo memory and a share link's replay time.
 const ACTIONS_MAX: usize = 300;
-/// The time for which a test waits to see that a task does not finish by itself.
-const IDLE_WAIT: SimDuration = SimDuration::from_secs(30);
 
 /// The state of a player before an action.
 pub(super) struct Snapshot {
@@ -38,12 +35,23 @@ impl Player {
         &self.actions
     }
 
+    /// The actions in `block`, which is the last to have any.
+    pub(super) fn actions_in(&self, block: usize) -> &[Action] {
+        &self.actions[self.actions.partition_point(|action| action.block < block)..]
+    }
+
+    /// The value that `measure` has in the current task.
+    #[doc(hidden)]
+    pub fn measure(&self, measure: Measure) -> u64 {
+        evidence(&self.session, self.actions_in(self.block())).measure(measure)
+    }
+
     /// The index in `Task::notes` of the feedback to show for the last action, if any.
     pub fn task_note(&self) -> Option<usize> {
         self.actions.last().filter(|action| action.block == self.block())?.note
     }
 
-    /// Runs the steps of one action, lets the cluster come to rest, and finishes the task if its
+    /// Runs the steps of one action, lets its time pass, and finishes the task if its
     /// conditions hold. Returns the output.
     ///
     /// # Errors
@@ -52,20 +60,37 @@ impl Player {
     #[doc(hidden)]
     pub fn act(&mut self, steps: &[Step]) -> Result<Vec<String>, Refusal> {
         let (lesson, block) = (self.lesson().clone(), self.block());
-        let task = lesson.task(block).ok_or_else(|| match self.next() {
-            RunnerRequest::Done => refusal!("this level is won: go on, or try more in the sandbox"),
-            _ => refusal!("guess first"),
-        })?;
-        if !steps.iter().all(|step| task.allows(step)) {
-            return Err(refusal!("this task does not need that; the sandbox allows everything"));
+        let board = self.board()?;
+        let task = lesson.task(block).expect("a board has a task");
+        let steps: Vec<Step> = steps.iter().flat_map(|step| board.expanded(step)).collect();
+        steps.iter().try_for_each(|step| board.check_allowed(step, &self.actions))?;
+        let kind = board.kind_of(&steps);
+        let moves = match board.move_of(&steps) {
+            _ if kind == ActionKind::Look => Vec::new(),
+            Some(what) => vec![what],
+            None => steps.iter().cloned().map(Move::Step).collect(),
+        };
+        let limit = task.challenge.as_ref().map_or(u32::MAX, |challenge| challenge.limit);
+        if kind == ActionKind::Move && moves_in(self.actions_in(block)) >= limit {
+            return Err(refusal!("you have no moves left: undo one, or open the shop"));
         }
         if self.actions.len() >= ACTIONS_MAX {
             return Err(refusal!("these are too many actions: undo some, or start again"));
         }
         self.seek_present();
         let mut session = self.session.clone();
-        let action = perform(&mut session, task, block, steps)?;
+        let action = Action { moves, ..perform(&mut session, task, (block, kind), &steps)? };
         let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
+        self.commit(action, session);
+        match &task.challenge {
+            Some(challenge) => self.after_move(block, task, challenge),
+            None => self.evaluate(task, block),
+        }
+        Ok(printed)
+    }
+
+    /// Records an action that has led to `session`, so that it can be undone.
+    pub(super) fn commit(&mut self, action: Action, session: Session) {
         self.snapshots.push(Snapshot {
             session: std::mem::replace(&mut self.session, session),
             runner: self.runner.clone(),
@@ -73,22 +98,28 @@ impl Player {
             verdicts: self.verdicts.clone(),
         });
         self.actions.push(action);
-        self.evaluate(task, block);
-        Ok(printed)
+    }
+
+    /// Stores in the last action which conditions of the task `block` hold, and tells if all do.
+    pub(super) fn check_conditions(&mut self, block: usize) -> bool {
+        let evidence = evidence(&self.session, self.actions_in(block));
+        let wanted = self.lesson().task(block).into_iter().flat_map(|task| &task.wanted);
+        let met = wanted.map(|wanted| evidence.holds(wanted)).collect();
+        let last = self.actions.last_mut().expect("a task is evaluated after an action");
+        last.met = met;
+        !last.met.contains(&false)
     }
 
     fn evaluate(&mut self, task: &Task, block: usize) {
-        let first = self.actions.partition_point(|action| action.block < block);
-        let evidence = evidence(&self.session, &self.actions[first..]);
-        let met: Vec<bool> = task.wanted.iter().map(|wanted| evidence.holds(wanted)).collect();
+        let evidence = evidence(&self.session, self.actions_in(block));
         let note = task.notes.iter().position(|(when, _)| evidence.holds(when));
-        if !met.contains(&false) {
-            let spent = (self.actions.len() - first) as u32;
+        if self.check_conditions(block) {
+            let spent = self.actions_in(block).len() as u32;
             self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent: Some(spent) });
             self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a task");
         }
         let last = self.actions.last_mut().expect("a task is evaluated after an action");
-        (last.met, last.note) = (met, note);
+        last.note = note;
     }
 
     /// Takes the last action of a level back.
@@ -101,6 +132,7 @@ impl Player {
         self.actions.pop();
         (self.session, self.runner) = (before.session, before.runner);
         (self.done, self.verdicts) = (before.done, before.verdicts);
+        self.note_best();
         Ok(())
     }
 
@@ -111,43 +143,16 @@ impl Player {
         {
         }
     }
-
-    /// Plays the solution of the current task, and goes on to the next block in any case.
-    pub(super) fn test_task(&mut self) {
-        let (lesson, block) = (self.lesson().clone(), self.block());
-        let Some(task) = lesson.task(block) else { return };
-        let mut idle = self.session.clone();
-        idle.run_for(IDLE_WAIT);
-        let is_idle = [&self.session, &idle]
-            .into_iter()
-            .any(|session| task.wanted.iter().all(|wanted| evidence(session, &[]).holds(wanted)));
-        if is_idle {
-            self.runner.add_finding(Finding::Task { line: task.line, flaw: TaskFlaw::Idle });
-            self.runner.answer(Observation::Seen).expect("a finding is acknowledged");
-        }
-        let mut finding = Finding::Task { line: task.line, flaw: TaskFlaw::Missed };
-        for written in &task.solution {
-            if let Err(hint) = self.act(std::slice::from_ref(&written.step)) {
-                finding =
-                    Finding::Goal { line: written.line, flaw: Flaw::Refused(hint.to_string()) };
-                break;
-            }
-            if self.block() != block {
-                return self.snapshots.clear();
-            }
-        }
-        self.runner.answer(Observation::Tried(vec![finding])).expect("the task is still open");
-    }
 }
 
 fn perform(
     session: &mut Session,
     task: &Task,
-    block: usize,
+    (block, kind): (usize, ActionKind),
     steps: &[Step],
 ) -> Result<Action, Refusal> {
     session.run_for(STEP_GAP);
-    let (before, began) = (session.world().clone(), session.now());
+    let (before, start) = (session.world().clone(), Action::at(session, block, kind));
     let mut played = Vec::new();
     for step in steps {
         let outcome = StepOutcome::run(session, step);
@@ -156,26 +161,21 @@ fn perform(
         }
         played.push(outcome);
     }
-    let span = (began, session.now());
+    let span = (start.span.0, session.now());
     let is_manager = steps.iter().any(|step| matches!(step, Step::RedisCli(_) | Step::Answer(_)));
     let has_moved = |(_, port, server): (_, Port, &hashslot_sim::actor::Server)| {
         before.node(port).is_some_and(|node| node.own_slots() != server.node.own_slots())
     };
     let moved_keys = (is_manager && session.world().servers().any(has_moved))
         .then(|| moved_keys(&before, session.world()));
-    session.run_for(if task.clock_waits { STEP_GAP } else { time_to_rest(session.world()) });
-    let replicas = before.servers().filter(|(.., server)| !server.node.is_master());
-    Ok(Action {
-        block,
-        steps: played,
-        replicas: replicas.map(|(_, port, _)| port).collect(),
-        span,
-        rested: session.now(),
-        until: session.trace().len(),
-        moved_keys,
-        met: Vec::new(),
-        note: None,
-    })
+    session.run_for(match task.challenge.as_ref().and_then(|challenge| challenge.pace) {
+        _ if task.clock_waits || kind == ActionKind::Look => STEP_GAP,
+        Some(_) if steps.iter().all(Step::only_waits) => STEP_GAP,
+        Some(pace) => pace,
+        None => time_to_rest(session.world()),
+    });
+    let (rested, until) = (session.now(), session.trace().len());
+    Ok(Action { steps: played, span, rested, until, moved_keys, ..start })
 }
 
 /// Counts the keys that are on a different master in `after` than in `before`.

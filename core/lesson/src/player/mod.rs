@@ -9,11 +9,14 @@
 
 mod assertions;
 mod branches;
+mod challenge;
 mod goal;
 mod horizon;
 mod in_place;
 mod incident;
 mod level;
+mod level_validation;
+mod moves;
 mod redirect_options;
 mod remedies;
 mod state;
@@ -74,6 +77,8 @@ pub struct Player {
     actions: Vec<crate::level::Action>,
     /// The player's state before each recent action of a level, for undo.
     snapshots: Vec<level::Snapshot>,
+    /// The learner's tries at the level's challenge.
+    tries: challenge::Tries,
     /// The translatable form of each branch's name, keyed by the English name.
     branch_labels: BTreeMap<String, Message>,
 }
@@ -109,6 +114,7 @@ impl Player {
             shows_result: false,
             actions: Vec::new(),
             snapshots: Vec::new(),
+            tries: challenge::Tries::default(),
             branch_labels: BTreeMap::from([(SOLUTION.to_owned(), Message::plain(SOLUTION))]),
         };
         if mode == Mode::Learn {

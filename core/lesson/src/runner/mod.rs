@@ -359,7 +359,7 @@ impl Runner {
     }
 
     /// Moves to the first block at or after `first` that is not skipped.
-    fn enter(&mut self, first: usize) {
+    pub(crate) fn enter(&mut self, first: usize) {
         let blocks = self.lesson.blocks.iter().enumerate().skip(first);
         for (index, block) in blocks {
             if let Some(position) = self.begin(block) {

@@ -1,12 +1,14 @@
 //! Tests of the lab's request/response protocol, without a browser.
 
 mod authoring;
+mod challenge_rules;
 mod clients;
 mod event_filter;
 mod faults;
 mod goals;
 mod hostile;
 mod lessons;
+mod level_playback;
 mod levels;
 pub mod links;
 mod own_writes;

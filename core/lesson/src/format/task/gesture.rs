@@ -1,5 +1,7 @@
 //! Gestures: the UI actions that a level's task can offer, and their equivalent typed steps.
 
+use std::fmt;
+
 use hashslot_sim::redis_cli::{Mode, Subcommand};
 use hashslot_sim::step::{DomainAction, MachineStep, Port, Step};
 use serde::{Deserialize, Serialize};
@@ -42,10 +44,32 @@ pub enum Gesture {
     PowerOff,
     /// Restores a machine.
     PowerOn,
+    /// Gives all slots of a master to the others.
+    Drain,
+    /// Removes a node without slots from the cluster.
+    Remove,
+    /// Makes a node without slots a replica of a master.
+    Replicate,
+    /// Lets the time of one move pass.
+    Wait,
+}
+
+impl Gesture {
+    /// Whether the gesture acts on no particular node or machine.
+    pub(crate) fn is_button(self) -> bool {
+        matches!(self, Gesture::AddMaster | Gesture::Balance | Gesture::Heal | Gesture::Wait)
+    }
+}
+
+/// Writes the name that the gesture has in `tools:`.
+impl fmt::Display for Gesture {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(NAMES.iter().find(|(_, known)| known == self).map_or("", |(name, _)| name))
+    }
 }
 
 /// The name of each gesture in `tools:`.
-pub(super) const NAMES: [(&str, Gesture); 16] = [
+pub(super) const NAMES: [(&str, Gesture); 20] = [
     ("add master", Gesture::AddMaster),
     ("add replica", Gesture::AddReplica),
     ("move slots", Gesture::MoveSlots),
@@ -62,6 +86,10 @@ pub(super) const NAMES: [(&str, Gesture); 16] = [
     ("place", Gesture::Place),
     ("power off", Gesture::PowerOff),
     ("power on", Gesture::PowerOn),
+    ("drain", Gesture::Drain),
+    ("remove", Gesture::Remove),
+    ("replicate", Gesture::Replicate),
+    ("wait", Gesture::Wait),
 ];
 
 /// A UI action that a task offers, optionally restricted to certain nodes.
@@ -96,13 +124,13 @@ impl GestureTool {
         let sends = |command: &str| {
             Tool::Command(command.split(' ').map(str::to_owned).collect()).covers(step)
         };
-        match (self.gesture, step) {
+        match (self.gesture, &*step.without_address()) {
             (AddMaster | AddReplica, Step::AddNode(_))
             | (Start | Place, Step::Restart { .. })
             | (CutLink, Step::Cut { .. })
             | (CutOff, Step::Partition(_))
             | (Heal, Step::Heal(_))
-            | (Place, Step::Machine(MachineStep::Place { .. })) => true,
+            | (Place | AddMaster | AddReplica, Step::Machine(MachineStep::Place { .. })) => true,
             (Stop | Place, Step::Kill(node) | Step::Terminate(node)) => {
                 self.applies_to(node.number())
             }
@@ -117,9 +145,11 @@ impl GestureTool {
                     || sends("CLUSTER MEET")
                     || self.gesture == AddReplica && sends("CLUSTER REPLICATE")
             }
-            (MoveSlots | Balance, _) => {
+            (MoveSlots | Balance | Drain, _) => {
                 matches!(subcommand(step), Some(Subcommand::Reshard(_) | Subcommand::Rebalance(_)))
             }
+            (Remove, _) => matches!(subcommand(step), Some(Subcommand::DelNode { .. })),
+            (Replicate, _) => sends("CLUSTER REPLICATE"),
             (MoveKey, _) => sends("MIGRATE"),
             (HandOver, _) => sends("CLUSTER SETSLOT"),
             (FailOver, _) => sends("CLUSTER FAILOVER"),

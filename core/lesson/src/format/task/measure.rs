@@ -6,7 +6,7 @@ use hashslot_base::{TextError, nearest};
 use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
-/// A cluster metric. Only `StoppedNodes` and `StoppedMasters` count stopped nodes.
+/// A cluster metric. Stopped nodes count only where that is said.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Measure {
@@ -38,11 +38,62 @@ pub enum Measure {
     KeysOn(Port),
     /// The greatest `used_memory` of a node, in percent of its `maxmemory`.
     MostMemory,
-    /// The greatest share of one node in the workload's recent requests, in percent.
+    /// The greatest share of one node in all customers, or else in the workload's recent
+    /// requests, in percent.
     MostRequests,
+    /// The customers who were served, without those whose order was lost.
+    Sold,
+    /// The customers who got an error or no answer.
+    TurnedAway,
+    /// The orders that too few replicas acknowledged.
+    Unconfirmed,
+    /// The orders that were confirmed, and then lost.
+    Lost,
+    /// The learner's moves. A followed redirect is one more.
+    Moves,
+    /// The nodes, running or stopped.
+    Servers,
+    /// The MOVED and ASK replies to the learner.
+    Redirects,
+    /// The keys that the learner's reshards have moved.
+    MovedKeys,
+    /// The slots that one node, running or stopped, claims.
+    SlotsOn(Port),
+    /// How often one node was started again.
+    RestartsOf(Port),
+    /// 1 if the node is stopped, or else 0.
+    Stopped(Port),
 }
 
-const NAMES: [(&str, Measure); 14] = [
+impl Measure {
+    /// Whether the number never falls during a run.
+    pub(crate) fn only_grows(self) -> bool {
+        use Measure::*;
+        matches!(
+            self,
+            TurnedAway
+                | Unconfirmed
+                | Lost
+                | Moves
+                | Servers
+                | Redirects
+                | MovedKeys
+                | RestartsOf(_)
+        )
+    }
+}
+
+type OfNode = fn(Port) -> Measure;
+
+/// The measures whose name is followed by a port.
+const OF_NODE: [(&str, OfNode); 4] = [
+    ("keys on", Measure::KeysOn),
+    ("slots on", Measure::SlotsOn),
+    ("restarts of", Measure::RestartsOf),
+    ("stopped", Measure::Stopped),
+];
+
+const NAMES: [(&str, Measure); 22] = [
     ("nodes", Measure::Nodes),
     ("masters", Measure::Masters),
     ("replicas", Measure::Replicas),
@@ -57,6 +108,14 @@ const NAMES: [(&str, Measure); 14] = [
     ("machines", Measure::Machines),
     ("most memory %", Measure::MostMemory),
     ("most requests %", Measure::MostRequests),
+    ("sold", Measure::Sold),
+    ("turned away", Measure::TurnedAway),
+    ("unconfirmed", Measure::Unconfirmed),
+    ("lost", Measure::Lost),
+    ("moves", Measure::Moves),
+    ("servers", Measure::Servers),
+    ("redirects", Measure::Redirects),
+    ("moved keys", Measure::MovedKeys),
 ];
 
 /// A measure with the values that satisfy the condition.
@@ -78,12 +137,20 @@ impl Comparison {
             Some(Err(TextError::new(1, text.chars().count(), message, help)))
         };
         let known = NAMES.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
-        let keys_on = || name.strip_prefix("keys on ").and_then(Port::parse).map(Measure::KeysOn);
-        let Some(measure) = known.map(|&(_, measure)| measure).or_else(keys_on) else {
+        let of_node = || {
+            let (name, port) = name.rsplit_once(' ')?;
+            let (_, measure) =
+                OF_NODE.iter().find(|(known, _)| known.eq_ignore_ascii_case(name))?;
+            Port::parse(port).map(measure)
+        };
+        let Some(measure) = known.map(|&(_, measure)| measure).or_else(of_node) else {
             let names = NAMES.map(|(name, _)| name);
             let help = match nearest(name, names) {
                 Some(near) => format!("did you mean `{near}`?"),
-                None => format!("write one of: {}, keys on PORT", names.join(", ")),
+                None => {
+                    let of_node = OF_NODE.map(|(name, _)| format!("{name} PORT"));
+                    format!("write one of: {}, {}", names.join(", "), of_node.join(", "))
+                }
             };
             return wrong(format!("`{name}` cannot be counted"), help);
         };

@@ -1,11 +1,16 @@
 //! The `level-task` block: one item of a level's checklist.
 //!
 //! A lesson with tasks is a *level*. Unlike a goal, a task acts on the lesson's main run, so the
-//! next task begins where the learner has left the cluster.
+//! next task begins where the learner has left the cluster. A level may end with a
+//! [`Challenge`].
 
+mod challenge;
+mod command;
 mod gesture;
 mod measure;
+mod moves;
 mod read;
+mod read_challenge;
 
 use bytes::Bytes;
 use hashslot_sim::step::Step;
@@ -15,11 +20,16 @@ use super::diagnostic::Diagnostics;
 use super::{
     Block, ConditionKind, GoalCondition, Lesson, LessonStep, Markdown, Tool, is_free_step,
 };
+pub(crate) use challenge::SlotRole;
+pub use challenge::{Challenge, Decision, DecisionOption, HiddenStep, Star, Way};
+pub use command::{CommandForm, Recipient};
 pub use gesture::{Gesture, GestureTool};
 pub use measure::{Comparison, Measure};
-pub(super) use read::{KEY_NAMES, read};
+pub(crate) use moves::EVERY_NODE;
+pub use moves::{Move, Object, Play, WrittenMove};
+pub(super) use read::{key_names, read, read_challenge};
 
-/// A `level-task` block.
+/// A `level-task` or `level-challenge` block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Task {
@@ -38,12 +48,28 @@ pub struct Task {
     pub notes: Vec<(TaskCondition, Markdown)>,
     /// Hints, revealed one at a time.
     pub hints: Vec<Markdown>,
-    /// The steps of the reference solution.
+    /// The lines of the reference solution that are steps, not gestures.
     pub solution: Vec<LessonStep>,
     /// Whether the stage hides who owns the slots.
     pub hides_slots: bool,
     /// Whether simulated time stays paused after an action, instead of running until stable.
     pub clock_waits: bool,
+    /// The whole reference solution.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub moves: Vec<WrittenMove>,
+    /// The commands that are offered for typing.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub commands: Vec<CommandForm>,
+    /// Whether the stage hides the slot of the key to ask for.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub hides_pin: bool,
+    /// The stars and the day, if the task is a challenge.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub challenge: Option<Challenge>,
 }
 
 /// A button, or a text field with a button.
@@ -78,10 +104,43 @@ impl Task {
     }
 
     /// Whether the learner may run `step`: it only reads, or the task offers its command
-    /// as a gesture, a button or a field.
+    /// as a gesture, a button, a field or for typing.
     pub fn allows(&self, step: &Step) -> bool {
+        is_free_step(step) || self.offers(step)
+    }
+
+    /// The stars of a verdict on this task. A challenge's `spent` is the number of missed stars.
+    #[doc(hidden)]
+    pub fn stars(&self, spent: Option<u32>) -> usize {
+        let missed = spent.map(|spent| if self.challenge.is_some() { spent as usize } else { 0 });
+        missed.map_or(0, |missed| Challenge::STARS.saturating_sub(missed))
+    }
+
+    /// The line of a reply condition on the command of a button or field, if no text makes any
+    /// of them send its arguments.
+    pub(crate) fn unreachable_condition(&self) -> Option<usize> {
+        let has_only_controls = self.tool(Gesture::Ask).is_none() && self.commands.is_empty();
+        self.wanted.iter().filter(|_| has_only_controls).find_map(|wanted| {
+            let TaskCondition::Goal(wanted) = wanted else { return None };
+            let ConditionKind::Answer { words, .. } = &wanted.what else { return None };
+            let steps = self.controls.iter().flat_map(|control| &control.steps);
+            let name = Tool::Command(words.iter().take(1).cloned().collect());
+            let mut alike = steps.filter(|step| name.covers(step)).peekable();
+            let fits = |step: &Step| {
+                let args = step.sent_command().unwrap_or_default();
+                let mut pairs = args.iter().zip(words);
+                pairs.all(|(arg, word)| {
+                    arg.eq_ignore_ascii_case(word.as_bytes())
+                        || filling(arg, word.as_bytes()).is_some()
+                })
+            };
+            (alike.peek().is_some() && !alike.any(fits)).then_some(wanted.line)
+        })
+    }
+
+    pub(crate) fn offers(&self, step: &Step) -> bool {
         let mut offered = self.controls.iter().flat_map(|control| &control.steps);
-        is_free_step(step)
+        self.commands.iter().any(|form| form.covers(step))
             || self.tools.iter().any(|tool| tool.covers(step))
             || offered.any(|offered| Tool::of(offered).is_some_and(|tool| tool.covers(step)))
     }
@@ -120,6 +179,24 @@ impl Control {
         };
         self.steps.iter().map(fill).collect()
     }
+
+    /// The text with which this field runs `steps`.
+    pub(crate) fn text_in(&self, steps: &[Step]) -> Option<String> {
+        let text = self.steps.iter().zip(steps).find_map(|(own, step)| {
+            let (own, args) = (own.sent_command()?, step.sent_command()?);
+            own.iter().zip(args.iter()).find_map(|(template, arg)| filling(template, arg))
+        });
+        text.filter(|text| self.steps_with(text) == steps)
+    }
+}
+
+/// The text that makes `arg` of a `template` with blanks.
+fn filling(template: &[u8], arg: &[u8]) -> Option<String> {
+    let (template, arg) = (str::from_utf8(template).ok()?, str::from_utf8(arg).ok()?);
+    let (start, count) = (template.find(BLANK)?, template.matches(BLANK).count());
+    let length = (arg.len() + count * BLANK.len()).checked_sub(template.len())? / count;
+    let text = arg.get(start..start + length)?;
+    (template.replace(BLANK, text) == arg).then(|| text.to_owned())
 }
 
 fn has_blank(arg: &Bytes) -> bool {
@@ -137,6 +214,14 @@ impl Lesson {
         (0..self.blocks.len()).filter_map(|block| self.task(block))
     }
 
+    /// The challenge of a level, with its block's index and its task.
+    #[doc(hidden)]
+    pub fn challenge(&self) -> Option<(usize, &Task, &Challenge)> {
+        let block = self.blocks.iter().rposition(|block| !block.is_text())?;
+        let task = self.task(block)?;
+        Some((block, task, task.challenge.as_ref()?))
+    }
+
     /// The block with this index, if it is a task.
     pub fn task(&self, block: usize) -> Option<&Task> {
         match self.blocks.get(block)? {
@@ -151,12 +236,17 @@ pub(super) fn check_blocks(blocks: &[Block], diagnostics: &mut Diagnostics) {
     if !blocks.iter().any(|block| matches!(block, Block::Task(_))) {
         return;
     }
+    let is_tour = |block: &&Block| !matches!(block, Block::Task(task) if task.challenge.is_some());
+    for block in blocks.iter().skip_while(is_tour).skip(1).filter(|block| !block.is_text()) {
+        let help = "a level has one challenge, at its end: move this block above it";
+        diagnostics.add_line(block.line(), "only prose can follow a challenge", help);
+    }
     for block in blocks {
         let help = match block {
             Block::Prose(_) | Block::Lab(_) | Block::Task(_) => continue,
             Block::Quiz(quiz) if quiz.marks == super::Marks::One => continue,
             Block::Quiz(_) => "a guess has one right answer: write its options with `( )`",
-            _ => "besides `level-task`, a level has only `lab` and `quiz` blocks",
+            _ => "besides its tasks, a level has only `lab` and `quiz` blocks",
         };
         diagnostics.add_line(block.line(), "this block cannot be in a level", help);
     }

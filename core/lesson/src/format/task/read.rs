@@ -1,10 +1,14 @@
-//! Parser for `level-task` blocks: the text, then `KEY: VALUE` lines.
+//! Parser for `level-task` and `level-challenge` blocks: the text, then `KEY: VALUE` lines.
 
-use hashslot_base::{SimDuration, TextError, nearest};
+use hashslot_base::{SimDuration, TextError, narrowed, nearest};
 use hashslot_sim::step::{Line, Step};
 
 use super::gesture::NAMES;
-use super::{Comparison, Control, GestureTool, Task, TaskCondition, has_blank};
+use super::read_challenge::{KEY_NAMES as CHALLENGE_KEYS, LIMIT_DEFAULT};
+use super::{
+    Challenge, CommandForm, Comparison, Control, Gesture, GestureTool, Move, Task, TaskCondition,
+    WrittenMove, has_blank,
+};
 use crate::format::blocks::{Fence, SourceLine};
 use crate::format::diagnostic::Diagnostics;
 use crate::format::goal::parse_condition;
@@ -13,8 +17,13 @@ use crate::format::predict::read_counter;
 use crate::format::spacing::push_line;
 use crate::format::{Block, ConditionKind, ExpectedLine, LessonStep, Markdown};
 
-pub const KEY_NAMES: [&str; 9] =
-    ["tools", "button", "field", "hide", "clock", "when", "note", "hint", "solution"];
+const KEY_NAMES: [&str; 10] =
+    ["tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution"];
+
+/// The keys of a task, or of a challenge.
+pub fn key_names(is_challenge: bool) -> Vec<&'static str> {
+    KEY_NAMES.into_iter().chain(CHALLENGE_KEYS.into_iter().filter(|_| is_challenge)).collect()
+}
 
 /// A partially parsed task.
 struct Draft<'a> {
@@ -28,6 +37,25 @@ struct Draft<'a> {
 }
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
+    Some(read_task(fence, None, diagnostics, names))
+}
+
+/// The nodes of a challenge depend on the moves, so their names are checked only by playing it.
+pub fn read_challenge(
+    fence: &Fence,
+    diagnostics: &mut Diagnostics,
+    _: &mut Names,
+) -> Option<Block> {
+    let challenge = Challenge { limit: LIMIT_DEFAULT, ..Challenge::default() };
+    Some(read_task(fence, Some(challenge), diagnostics, &mut Names::unchecked()))
+}
+
+fn read_task(
+    fence: &Fence,
+    challenge: Option<Challenge>,
+    diagnostics: &mut Diagnostics,
+    names: &mut Names,
+) -> Block {
     let task = Task {
         line: fence.line,
         text: Markdown::parse(""),
@@ -39,6 +67,10 @@ pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> 
         solution: Vec::new(),
         hides_slots: false,
         clock_waits: false,
+        moves: Vec::new(),
+        commands: Vec::new(),
+        hides_pin: false,
+        challenge,
     };
     let mut draft =
         Draft { task, text: Vec::new(), hints: Vec::new(), key: None, steps: Vec::new() };
@@ -50,6 +82,18 @@ pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> 
         }
     }
     let Draft { mut task, text, hints, steps, .. } = draft;
+    for written in &task.moves {
+        if let Move::Gesture(play) = &written.what
+            && matches!(play.gesture, Gesture::AddMaster | Gesture::AddReplica)
+        {
+            names.add_next_node();
+        }
+    }
+    if let Some(goal) = task.challenge.as_ref().and_then(|challenge| challenge.stars.first())
+        && task.wanted.is_empty()
+    {
+        task.wanted = goal.wanted.clone();
+    }
     for (row, step) in steps {
         names.check(&Line::Step(step), row, diagnostics);
     }
@@ -58,7 +102,7 @@ pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> 
     if !has_errors {
         check(&task, diagnostics);
     }
-    Some(Block::Task(Box::new(task)))
+    Block::Task(Box::new(task))
 }
 
 impl<'a> Draft<'a> {
@@ -67,10 +111,11 @@ impl<'a> Draft<'a> {
         let (word, value) = text.split_once(':').unwrap_or(("", text));
         let column = |value: &str| text.chars().count() - value.trim_start().chars().count();
         let is_word = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase());
-        if KEY_NAMES.contains(&word) {
+        let keys = key_names(self.task.challenge.is_some());
+        if keys.contains(&word) {
             self.key = Some(word);
             self.read_value(word, row, value.trim()).map_err(|error| error.shifted(column(value)))
-        } else if let Some(near) = nearest(word, KEY_NAMES).filter(|_| is_word) {
+        } else if let Some(near) = nearest(word, keys).filter(|_| is_word) {
             Err(whole(word, format!("unknown key `{word}`"), format!("did you mean `{near}`?")))
         } else if self.key.is_none() {
             self.text.push(text);
@@ -84,6 +129,9 @@ impl<'a> Draft<'a> {
 
     fn read_value(&mut self, key: &str, row: SourceLine<'a>, value: &str) -> Result<(), TextError> {
         let task = &mut self.task;
+        if let Some(challenge) = task.challenge.as_mut().filter(|_| CHALLENGE_KEYS.contains(&key)) {
+            return challenge.read_value(key, row, value);
+        }
         match (key, value) {
             ("tools", _) => {
                 task.tools.extend(value.split(',').map(tool).collect::<Result<Vec<_>, _>>()?);
@@ -94,9 +142,11 @@ impl<'a> Draft<'a> {
                 is_field: key == "field",
                 steps: Vec::new(),
             }),
+            ("command", _) => task.commands.push(CommandForm::parse(value)?),
+            ("hide", "pin") => task.hides_pin = true,
             ("hide", "slots") => task.hides_slots = true,
             ("hide", _) => {
-                return Err(whole(value, "this cannot be hidden", "write `hide: slots`"));
+                return Err(whole(value, "this cannot be hidden", "write `slots` or `pin`"));
             }
             ("clock", "waits") => task.clock_waits = true,
             ("clock", _) => {
@@ -110,21 +160,32 @@ impl<'a> Draft<'a> {
                 task.notes.push((condition(row, when.trim())?, Markdown::parse(text.trim())));
             }
             ("hint", _) => self.hints.push(value.to_owned()),
+            (_, "") => {}
             _ => {
-                let step = read_counter(key, value)?;
-                self.steps.push((row, step.clone()));
-                task.solution.push(LessonStep { line: row.number, step });
+                let (line, what) = (row.number, Move::parse(value)?);
+                if let Move::Step(step) = &what {
+                    self.steps.push((row, step.clone()));
+                    task.solution.push(LessonStep { line, step: step.clone() });
+                }
+                task.moves.push(WrittenMove { line, what });
             }
         }
         Ok(())
     }
 
-    /// Appends an indented line to the last control, hint or expected reply.
+    /// Appends an indented line to the value of the last key.
     fn read_continuation(&mut self, row: SourceLine<'a>) -> Result<(), TextError> {
         let text = row.text.trim();
         let indent = row.text.len() - row.text.trim_start_matches(' ').len();
-        let Draft { task, hints, .. } = self;
         let key = self.key.filter(|_| indent >= 2);
+        match (key, &mut self.task.challenge) {
+            (Some(key @ "solution"), _) => return self.read_value(key, row, text),
+            (Some(key), Some(challenge)) if CHALLENGE_KEYS.contains(&key) => {
+                return challenge.read_item(key, row, text);
+            }
+            _ => {}
+        }
+        let Draft { task, hints, .. } = self;
         match (key, task.controls.last_mut(), hints.last_mut(), task.wanted.last_mut()) {
             (Some(key @ ("button" | "field")), Some(control), ..) => {
                 let step = read_counter(key, text)?;
@@ -144,12 +205,13 @@ impl<'a> Draft<'a> {
             }
             _ => {}
         }
-        let help = format!("after the text, a line begins with one of: {}:", KEY_NAMES.join(":, "));
+        let keys = key_names(task.challenge.is_some()).join(":, ");
+        let help = format!("after the text, a line begins with one of: {keys}:");
         Err(whole(text, "this is not part of a task", help))
     }
 }
 
-fn whole(text: &str, message: impl Into<String>, help: impl Into<String>) -> TextError {
+pub(super) fn whole(text: &str, message: impl Into<String>, help: impl Into<String>) -> TextError {
     TextError::new(1, text.chars().count(), message.into(), help.into())
 }
 
@@ -160,8 +222,10 @@ fn tool(text: &str) -> Result<GestureTool, TextError> {
     })
 }
 
-fn condition(row: SourceLine, text: &str) -> Result<TaskCondition, TextError> {
-    if let Some(comparison) = Comparison::parse(text).filter(|_| !text.contains(" answers ")) {
+pub(super) fn condition(row: SourceLine, text: &str) -> Result<TaskCondition, TextError> {
+    if let Some(comparison) =
+        Comparison::parse(&narrowed(text)).filter(|_| !text.contains(" answers "))
+    {
         return comparison.map(TaskCondition::Count);
     }
     let condition = parse_condition(row, text)?;
@@ -179,15 +243,28 @@ fn check(task: &Task, diagnostics: &mut Diagnostics) {
         let args = control.steps.iter().filter_map(Step::sent_command);
         control.is_field && !args.into_iter().any(|args| args.iter().any(has_blank))
     };
+    let challenge = task.challenge.as_ref();
+    let has_tools =
+        !(task.tools.is_empty() && task.controls.is_empty() && task.commands.is_empty());
+    let has_pace = challenge.is_some_and(|challenge| challenge.pace.is_some());
     let missing = [
+        (
+            task.tool(Gesture::Wait).is_some() && !has_pace,
+            "the tool `wait`, but no pace",
+            "remove it: only a challenge with `pace:` can offer it",
+        ),
         (task.text.nodes.is_empty(), "no text", "write first what the learner should do"),
         (
-            task.tools.is_empty() && task.controls.is_empty(),
+            !has_tools && challenge.is_none_or(|challenge| challenge.choices.is_empty()),
             "no tools",
             "write `tools: stop`, or a `button:`",
         ),
-        (task.wanted.is_empty(), "no condition", "write it, as in `when: masters >= 3`"),
-        (task.solution.is_empty(), "no solution", "write its steps, as in `solution: kill 7001`"),
+        (
+            task.wanted.is_empty() && challenge.is_none(),
+            "no condition",
+            "write it, as in `when: masters >= 3`",
+        ),
+        (task.moves.is_empty(), "no solution", "write its steps, as in `solution: kill 7001`"),
         (
             task.controls.iter().any(|control| control.steps.is_empty()),
             "a button or field without steps",
@@ -201,6 +278,9 @@ fn check(task: &Task, diagnostics: &mut Diagnostics) {
     ];
     for (_, what, help) in missing.into_iter().filter(|(is_missing, ..)| *is_missing) {
         diagnostics.add_line(task.line, format!("this task has {what}"), help);
+    }
+    if let Some(challenge) = challenge {
+        challenge.check(task.line, diagnostics);
     }
     for written in task.solution.iter().filter(|written| !task.allows(&written.step)) {
         let help = "add a gesture to `tools:`, or a `button:` with this command";

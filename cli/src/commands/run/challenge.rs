@@ -1,0 +1,120 @@
+//! A level's challenge in the terminal.
+//!
+//! Non-interactive mode plays every way that the file names, with the solution last.
+
+use hashslot::failure::Failure;
+use hashslot_lesson::Refusal;
+use hashslot_lesson::format::{Challenge, Move, Task, WrittenMove};
+use hashslot_lesson::level::{ChallengeRequest, Score};
+
+use super::item::{Item, Prose, StarResult};
+use super::learner::UserInput;
+use super::play::Play;
+
+const HELP: &str = "`moves` lists what you can type, and `done` plays the day. There are also \
+                    `hint`, `undo` and `skip`. Enter plays a solution.";
+
+impl Play {
+    /// Plays the challenge until the user goes on.
+    pub(super) fn challenge(&mut self, task: &Task, challenge: &Challenge) -> Result<(), Failure> {
+        let stars = challenge.stars.iter().map(|star| Prose(star.text.clone())).collect();
+        let text = Prose(task.text.clone());
+        self.screen.show(&Item::Challenge { line: task.line, task: text, stars })?;
+        if self.learner.is_interactive() {
+            self.request(ChallengeRequest::Begin)?;
+            self.show_choices(challenge)?;
+            self.screen.say(HELP)?;
+            self.take_tries(task)?;
+        } else {
+            for (kind, ways) in [("wrong", &challenge.wrong), ("also", &challenge.also)] {
+                for way in ways {
+                    self.show_way(task, (kind, &way.name), &way.moves)?;
+                }
+            }
+            self.show_way(task, ("solution", ""), &task.moves)?;
+        }
+        self.request(ChallengeRequest::Skip)
+    }
+
+    fn request(&mut self, request: ChallengeRequest) -> Result<(), Failure> {
+        self.player.request(request).map_err(|why| Failure::new(why.to_string()))
+    }
+
+    fn show_choices(&self, challenge: &Challenge) -> Result<(), Failure> {
+        for choice in &challenge.choices {
+            self.screen.say(&choice.question.plain_text())?;
+            for (option, shown) in choice.options.iter().enumerate() {
+                let what = Move::Choose { name: choice.name.clone(), option };
+                self.screen.say(&format!("`{what}`: {}", shown.label.plain_text()))?;
+            }
+        }
+        Ok(())
+    }
+
+    fn take_tries(&mut self, task: &Task) -> Result<(), Failure> {
+        let mut hints = task.hints.iter();
+        loop {
+            self.screen.prompt("Your move:")?;
+            match self.read_input()? {
+                UserInput::Enter => return self.show_way(task, ("solution", ""), &task.moves),
+                UserInput::Text(text) if text == "skip" => return Ok(()),
+                UserInput::Text(text) if text == "done" => {
+                    self.request(ChallengeRequest::Finish)?
+                }
+                UserInput::Text(text) => self.do_in_task(&text, &mut hints)?,
+                UserInput::Numbers(_) => self.screen.say(HELP)?,
+            }
+            if let Some(score) = self.player.challenge().and_then(|state| state.result) {
+                self.show_score(task, &score)?;
+                if usize::from(score.stars) == Challenge::STARS || !self.wants_retry()? {
+                    return Ok(());
+                }
+                self.request(ChallengeRequest::Retry)?;
+                let plan = self.player.challenge().into_iter().flat_map(|state| state.plan);
+                let lines = plan.map(|what| format!("kept: {what}")).collect();
+                self.screen.show(&Item::Printed { lines })?;
+            }
+        }
+    }
+
+    fn wants_retry(&mut self) -> Result<bool, Failure> {
+        loop {
+            self.screen.prompt("Type `retry`, or press Enter to go on:")?;
+            match self.read_input()? {
+                UserInput::Enter => return Ok(false),
+                UserInput::Text(text) if text == "retry" => return Ok(true),
+                UserInput::Text(_) | UserInput::Numbers(_) => {}
+            }
+        }
+    }
+
+    fn show_way(
+        &mut self,
+        task: &Task,
+        (role, name): (&'static str, &str),
+        moves: &[WrittenMove],
+    ) -> Result<(), Failure> {
+        let lines = moves.iter().map(|written| written.what.to_string()).collect();
+        self.screen.show(&Item::Way { role, name: name.to_owned(), moves: lines })?;
+        let failure = |(line, why): (usize, Refusal)| {
+            Failure::new(format!("line {line} cannot be played: {why}"))
+        };
+        let score = self.player.play_way(moves).map_err(failure)?;
+        self.show_score(task, &score)
+    }
+
+    fn show_score(&mut self, task: &Task, score: &Score) -> Result<(), Failure> {
+        let stars = task.challenge.iter().flat_map(|challenge| &challenge.stars);
+        let checks =
+            stars.zip(&score.checks).zip(&score.causes).map(|((star, check), cause)| StarResult {
+                text: star.text.plain_text().trim().to_owned(),
+                is_met: check.is_met,
+                value: check.value,
+                reason: cause.as_ref().map(|cause| cause.reason.name()),
+                cause: (cause.as_ref())
+                    .map(|cause| format!("{} {}", cause.headline.english(), cause.text.english())),
+            });
+        let note = score.note.map(|note| task.notes[note].1.plain_text());
+        Ok(self.screen.show(&Item::Score { stars: score.stars, checks: checks.collect(), note })?)
+    }
+}

@@ -1,0 +1,146 @@
+//! The `level-challenge` block: a task with a cluster of its own, a day, and three stars.
+
+use hashslot_base::{Layers, SimDuration, Slot, TextError};
+use hashslot_sim::Setup;
+use hashslot_sim::step::Step;
+use serde::{Deserialize, Serialize};
+
+use super::{TaskCondition, WrittenMove};
+use crate::format::predict::read_counter;
+use crate::format::{FrontMatter, Markdown, Stage, setup_of};
+
+/// What a challenge has beyond a task.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Challenge {
+    /// The initial nodes, if they differ from the lesson's.
+    pub cluster: Option<Stage>,
+    /// The layers of the stage, if they differ from the lesson's.
+    pub layers: Option<Layers>,
+    /// The steps before the first move.
+    pub setup: Vec<HiddenStep>,
+    /// The time that passes after each move, if the learner *operates* an open shop. Otherwise
+    /// they *prepare* the day, and the cluster comes to rest after each move.
+    pub pace: Option<SimDuration>,
+    /// The maximum number of moves.
+    pub limit: u32,
+    /// The steps that follow the move with this number.
+    pub after: Vec<(u32, HiddenStep)>,
+    /// The steps after the last move.
+    pub day: Vec<HiddenStep>,
+    /// The questions whose answers become part of the day's steps.
+    pub choices: Vec<Decision>,
+    /// The stars. Without the first, there is none.
+    pub stars: Vec<Star>,
+    /// Further solutions.
+    pub also: Vec<Way>,
+    /// Tempting ways that miss a star.
+    pub wrong: Vec<Way>,
+}
+
+/// A star of a challenge.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Star {
+    /// What it asks for.
+    pub text: Markdown,
+    /// The conditions, which must all hold at the end.
+    pub wanted: Vec<TaskCondition>,
+}
+
+/// A way to play a challenge.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Way {
+    /// The 1-based line number.
+    pub line: usize,
+    /// The author's name for it.
+    pub name: String,
+    /// Its moves.
+    pub moves: Vec<WrittenMove>,
+}
+
+/// A `choice:` of a challenge.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Decision {
+    /// The name of its placeholder, without the angle brackets.
+    pub name: String,
+    /// The question.
+    pub question: Markdown,
+    /// The options; the first is the default.
+    pub options: Vec<DecisionOption>,
+}
+
+/// An option of a `choice:`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DecisionOption {
+    /// What the learner reads.
+    pub label: Markdown,
+    /// What replaces the placeholder.
+    pub text: String,
+}
+
+/// The template of a step that the challenge runs by itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HiddenStep {
+    /// The 1-based line number.
+    pub line: usize,
+    /// The step, with placeholders for choices and roles.
+    pub text: String,
+}
+
+/// What a placeholder such as `<master of SLOT>` stands for.
+#[derive(Clone, Copy)]
+pub(crate) enum SlotRole {
+    Master,
+    Replica,
+    /// The machine of the master.
+    Machine,
+}
+
+const ROLES: [(&str, SlotRole); 3] = [
+    ("<master of ", SlotRole::Master),
+    ("<replica of ", SlotRole::Replica),
+    ("<machine of ", SlotRole::Machine),
+];
+
+impl Challenge {
+    /// The number of stars.
+    pub const STARS: usize = 3;
+
+    /// The cluster that the challenge begins with. Its seed is added to the lesson's, so that a
+    /// test with other seeds varies it too.
+    pub fn setup_in(&self, front: &FrontMatter) -> Setup {
+        let Some(own) = &self.cluster else { return setup_of(front) };
+        let cluster = Stage { seed: own.seed.wrapping_add(front.cluster.seed), ..own.clone() };
+        setup_of(&FrontMatter { cluster, ..front.clone() })
+    }
+
+    /// Fills in the `chosen` options and the nodes of roles. `None` if that leaves the line empty,
+    /// or if no node has a role.
+    pub(crate) fn step_of(
+        &self,
+        hidden: &HiddenStep,
+        chosen: &[usize],
+        mut name_of: impl FnMut(SlotRole, Slot) -> Option<String>,
+    ) -> Result<Option<Step>, TextError> {
+        let mut text = hidden.text.clone();
+        for (choice, &option) in self.choices.iter().zip(chosen) {
+            text = text.replace(&choice.placeholder(), &choice.options[option].text);
+        }
+        for (opening, role) in ROLES {
+            while let Some((before, rest)) = text.split_once(opening)
+                && let Some((slot, rest)) = rest.split_once('>')
+                && let Some(slot) = slot.parse().ok().and_then(Slot::new)
+            {
+                let Some(node) = name_of(role, slot) else { return Ok(None) };
+                text = format!("{before}{node}{rest}");
+            }
+        }
+        let text = text.trim();
+        (!text.is_empty()).then(|| read_counter("day", text)).transpose()
+    }
+}
+
+impl Decision {
+    pub(super) fn placeholder(&self) -> String {
+        format!("<{}>", self.name)
+    }
+}

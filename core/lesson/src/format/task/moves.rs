@@ -1,0 +1,169 @@
+//! Moves: what a learner does in a level, as a line of `solution:` writes it.
+
+use std::fmt;
+
+use hashslot_base::{SLOT_COUNT, TextError};
+use hashslot_sim::step::{ClientName, Port, Step};
+use serde::{Deserialize, Serialize};
+
+use super::gesture::{Gesture, NAMES};
+use super::read::whole;
+use crate::format::predict::read_counter;
+
+/// The prompt of a command that goes to every running node.
+pub(crate) const EVERY_NODE: &str = "all";
+
+/// One use of a control.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Move {
+    /// A gesture on the stage.
+    Gesture(Play),
+    /// Presses the button `label`, or sends the field `label` with `text`.
+    Press { label: String, text: String },
+    /// Selects the 0-based `option` of the choice `name`.
+    Choose { name: String, option: usize },
+    /// Sends a command, which has the prompt `all>`, to every running node.
+    Broadcast(Step),
+    /// A typed step.
+    Step(Step),
+}
+
+/// A move with its 1-based line number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the fields are described with the type")]
+pub struct WrittenMove {
+    pub line: usize,
+    pub what: Move,
+}
+
+/// A gesture with its operands.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Play {
+    /// The kind of gesture.
+    pub gesture: Gesture,
+    /// The node that it acts on.
+    pub node: Option<Port>,
+    /// Its further operand.
+    pub object: Object,
+}
+
+/// The operand of a gesture besides its node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Object {
+    /// There is none.
+    None,
+    /// A key, quoted as an argument.
+    Key(String),
+    /// The name of a machine.
+    Machine(String),
+    /// The master to replicate.
+    Master(Port),
+    /// The node's lowest `count` slots, which go to `target`.
+    Slots { target: Port, count: u32 },
+}
+
+impl Move {
+    /// Parses a move. A text that is both a step and a gesture, such as `heal`, is a step.
+    pub fn parse(text: &str) -> Result<Move, TextError> {
+        let error = match read_counter("solution", text) {
+            Ok(step) if is_broadcast(&step) => return Ok(Move::Broadcast(step)),
+            Ok(step) => return Ok(Move::Step(step)),
+            Err(error) => error,
+        };
+        let needs = |example: String| {
+            whole(text, "this move cannot be read", format!("write it as in `{example}`"))
+        };
+        if let Some(rest) = after(text, "press") {
+            let (label, text) = rest.split_once(['|', '｜']).unwrap_or((rest, ""));
+            return Ok(Move::Press { label: label.trim().into(), text: text.trim().into() });
+        }
+        if let Some(rest) = after(text, "choose") {
+            let chosen = rest.split_once(' ').and_then(|(name, number)| {
+                let option = number.trim().parse::<usize>().ok()?.checked_sub(1)?;
+                Some(Move::Choose { name: name.to_owned(), option })
+            });
+            return chosen.ok_or_else(|| needs("choose NAME 2".to_owned()));
+        }
+        let named = NAMES.iter().find_map(|&(name, gesture)| Some((gesture, after(text, name)?)));
+        let (gesture, rest) = named.ok_or(error)?;
+        let play = Play::parse(gesture, rest);
+        play.map(Move::Gesture).ok_or_else(|| needs(format!("{gesture}{}", operands(gesture))))
+    }
+}
+
+fn is_broadcast(step: &Step) -> bool {
+    let Step::Command { client: ClientName::Named(name), .. } = step else { return false };
+    name.as_str() == EVERY_NODE
+}
+
+/// The rest of `text` after the leading `words`, in any letter case.
+fn after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
+    let (head, rest) = text.split_at_checked(words.len())?;
+    let is_whole = rest.chars().next().is_none_or(char::is_whitespace);
+    (is_whole && head.eq_ignore_ascii_case(words)).then(|| rest.trim())
+}
+
+/// An example of the operands of `gesture`.
+fn operands(gesture: Gesture) -> &'static str {
+    match gesture {
+        Gesture::MoveSlots => " 7000 7001 5461",
+        Gesture::Replicate => " 7004 7001",
+        Gesture::Place => " 7003 m2",
+        Gesture::PowerOff | Gesture::PowerOn => " m1",
+        _ if gesture.is_button() => "",
+        _ => " 7001",
+    }
+}
+
+impl Play {
+    fn parse(gesture: Gesture, operands: &str) -> Option<Play> {
+        use Gesture::*;
+        let words: Vec<&str> = operands.split_whitespace().collect();
+        let object = match (gesture, &words[..]) {
+            _ if gesture.is_button() => {
+                return words.is_empty().then_some(Play {
+                    gesture,
+                    node: None,
+                    object: Object::None,
+                });
+            }
+            (PowerOff | PowerOn, &[name]) => {
+                return Some(Play { gesture, node: None, object: Object::Machine(name.into()) });
+            }
+            (MoveSlots, [_, target, count]) => {
+                let count = count.parse().ok().filter(|count| (1..=SLOT_COUNT).contains(count))?;
+                Object::Slots { target: Port::parse(target)?, count: u32::from(count) }
+            }
+            (Replicate, [_, master]) => Object::Master(Port::parse(master)?),
+            (Place, &[_, name]) => Object::Machine(name.into()),
+            (MoveKey, [node, _, ..]) => Object::Key(operands[node.len()..].trim().into()),
+            (MoveSlots | Replicate | Place, _) => return None,
+            (_, [_]) => Object::None,
+            _ => return None,
+        };
+        Some(Play { gesture, node: Some(Port::parse(words[0])?), object })
+    }
+}
+
+impl fmt::Display for Move {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Move::Gesture(Play { gesture, node, object }) => {
+                write!(f, "{gesture}")?;
+                node.iter().try_for_each(|node| write!(f, " {node}"))?;
+                match object {
+                    Object::None => Ok(()),
+                    Object::Key(name) | Object::Machine(name) => write!(f, " {name}"),
+                    Object::Master(master) => write!(f, " {master}"),
+                    Object::Slots { target, count } => write!(f, " {target} {count}"),
+                }
+            }
+            Move::Press { label, text } if text.is_empty() => write!(f, "press {label}"),
+            Move::Press { label, text } => write!(f, "press {label} | {text}"),
+            Move::Choose { name, option } => write!(f, "choose {name} {}", option + 1),
+            Move::Broadcast(step) | Move::Step(step) => write!(f, "{step}"),
+        }
+    }
+}

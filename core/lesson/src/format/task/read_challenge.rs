@@ -1,0 +1,218 @@
+//! Parser for the keys that a `level-challenge` block has beyond those of a task.
+
+use hashslot_base::{Layer, SimDuration, TextError, narrowed};
+use hashslot_sim::step::{Name, Port};
+
+use super::read::{condition, whole};
+use super::{
+    Challenge, Decision, DecisionOption, HiddenStep, Move, SlotRole, Star, Way, WrittenMove,
+};
+use crate::format::blocks::SourceLine;
+use crate::format::diagnostic::Diagnostics;
+use crate::format::front_matter::{STAGE_KEYS, read_stage, split_list};
+use crate::format::settings::{self, Keys};
+use crate::format::{Markdown, Stage, normalize};
+
+pub const KEY_NAMES: [&str; 11] = [
+    "cluster", "layers", "setup", "pace", "limit", "after", "day", "choice", "star", "also",
+    "wrong",
+];
+pub(super) const LIMIT_DEFAULT: u32 = 20;
+const LIMIT_MAX: u32 = 99;
+const PACE_MAX: SimDuration = SimDuration::from_secs(60);
+/// The maximum number of combinations of options. Each is parsed when the lesson is read.
+const COMBINATIONS_MAX: usize = 256;
+
+impl Challenge {
+    pub(super) fn read_value(
+        &mut self,
+        key: &str,
+        row: SourceLine,
+        value: &str,
+    ) -> Result<(), TextError> {
+        let way = || Way { line: row.number, name: value.to_owned(), moves: Vec::new() };
+        match key {
+            "cluster" => self.cluster = Some(parse_stage(value)?),
+            "layers" => {
+                let layer = |name: &String| {
+                    let help = format!("write some of: {}", Layer::ALL.map(Layer::name).join(", "));
+                    Layer::named(name)
+                        .ok_or_else(|| whole(value, format!("there is no layer `{name}`"), help))
+                };
+                self.layers = Some(split_list(value).iter().map(layer).collect::<Result<_, _>>()?);
+            }
+            "pace" => {
+                let is_valid = |pace: &SimDuration| *pace > SimDuration::ZERO && *pace <= PACE_MAX;
+                let wrong = || whole(value, "this is not a pace", "write up to 60s, as in `2s`");
+                self.pace = Some(narrowed(value).parse().ok().filter(is_valid).ok_or_else(wrong)?);
+            }
+            "limit" => self.limit = move_number(value)?,
+            "after" => {
+                let (number, step) = halves(value, "after: 4 | kill 7001")?;
+                self.after.push((move_number(number)?, hidden(row, step)));
+            }
+            "choice" => {
+                let (name, question) = halves(value, "choice: NAME | QUESTION")?;
+                if Name::parse(name).is_none() || self.choices.iter().any(|old| old.name == name) {
+                    let help = "write one word that no other choice has";
+                    return Err(whole(name, "this cannot be the name of a choice", help));
+                }
+                let (name, question) = (name.to_owned(), Markdown::parse(question));
+                self.choices.push(Decision { name, question, options: Vec::new() });
+            }
+            "star" => self.stars.push(Star { text: Markdown::parse(value), wanted: Vec::new() }),
+            "also" => self.also.push(way()),
+            "wrong" => self.wrong.push(way()),
+            _ => return self.read_item(key, row, value),
+        }
+        Ok(())
+    }
+
+    /// Reads an indented line below `key`. It is dropped if the key's own line had an error.
+    pub(super) fn read_item(
+        &mut self,
+        key: &str,
+        row: SourceLine,
+        text: &str,
+    ) -> Result<(), TextError> {
+        match key {
+            "setup" => self.setup.push(hidden(row, text)),
+            "day" => self.day.push(hidden(row, text)),
+            "after" => {
+                let next = self.after.last().map(|&(number, _)| (number, hidden(row, text)));
+                self.after.extend(next);
+            }
+            "choice" => {
+                let (label, text) = halves(text, "LABEL | TEXT")?;
+                if let Some(choice) = self.choices.last_mut() {
+                    let label = Markdown::parse(label);
+                    choice.options.push(DecisionOption { label, text: text.to_owned() });
+                }
+            }
+            "star" => {
+                if let Some(star) = self.stars.last_mut() {
+                    star.wanted.push(condition(row, text)?);
+                }
+            }
+            "also" | "wrong" => {
+                let ways = if key == "also" { &mut self.also } else { &mut self.wrong };
+                if let Some(way) = ways.last_mut() {
+                    way.moves.push(WrittenMove { line: row.number, what: Move::parse(text)? });
+                }
+            }
+            _ => return Err(whole(text, format!("`{key}:` has only one line"), "join the lines")),
+        }
+        Ok(())
+    }
+
+    /// Checks that the challenge on `line` is complete.
+    pub(super) fn check(&self, line: usize, diagnostics: &mut Diagnostics) {
+        let is_unused = |choice: &Decision| {
+            !self.day.iter().any(|step| step.text.contains(&choice.placeholder()))
+        };
+        let is_empty = |star: &Star| star.wanted.is_empty() || star.text.nodes.is_empty();
+        let counts = || self.choices.iter().map(|choice| choice.options.len());
+        let combinations = counts().fold(1, usize::saturating_mul);
+        let faults = [
+            (
+                self.stars.len() != Challenge::STARS,
+                "needs three stars",
+                "write `star: TEXT` three times, with the goal first",
+            ),
+            (
+                self.stars.iter().any(is_empty),
+                "has a star without a text or condition",
+                "write `star: TEXT`, and below it, indented, a condition such as `lost = 0`",
+            ),
+            (
+                self.wrong.is_empty(),
+                "has no wrong way",
+                "write `wrong: NAME`, and below it, indented, the moves of a tempting mistake",
+            ),
+            (
+                self.pace.is_none() && self.day.is_empty(),
+                "has no day",
+                "write its steps after `day:`, or let time pass after each move with `pace: 2s`",
+            ),
+            (
+                counts().any(|count| count < 2),
+                "has a choice with fewer than two options",
+                "write each below it, indented, as `LABEL | TEXT`",
+            ),
+            (
+                self.choices.iter().any(is_unused),
+                "has a choice that changes nothing",
+                "write its name in a step of `day:`, as `<NAME>`",
+            ),
+            (combinations > COMBINATIONS_MAX, "has too many options", "remove a choice"),
+        ];
+        for (_, what, help) in faults.into_iter().filter(|(is_fault, ..)| *is_fault) {
+            diagnostics.add_line(line, format!("this challenge {what}"), help);
+        }
+        let early = self.setup.iter().chain(self.after.iter().map(|(_, step)| step));
+        let early = early.map(|step| (step, self.error_in(step, &[])));
+        let day = self.day.iter().map(|step| {
+            let has_choice = self.choices.iter().any(|one| step.text.contains(&one.placeholder()));
+            let mut numbers = 0..combinations.min(if has_choice { COMBINATIONS_MAX } else { 1 });
+            (step, numbers.find_map(|number| self.error_in(step, &self.combination(number))))
+        });
+        for (step, error) in early.chain(day) {
+            if let Some(error) = error {
+                diagnostics.add_line(step.line, error.message, error.help);
+            }
+        }
+    }
+
+    /// The options of the combination with this number.
+    fn combination(&self, mut number: usize) -> Vec<usize> {
+        let digit = |choice: &Decision| {
+            let option = number % choice.options.len();
+            number /= choice.options.len();
+            option
+        };
+        self.choices.iter().map(digit).collect()
+    }
+
+    fn error_in(&self, step: &HiddenStep, chosen: &[usize]) -> Option<TextError> {
+        let mut distinct = (1..=Port::MAX).rev().map(|port| port.to_string());
+        let sample = |role, _| match role {
+            SlotRole::Machine => Some("m1".to_owned()),
+            SlotRole::Master | SlotRole::Replica => distinct.next(),
+        };
+        self.step_of(step, chosen, sample).err()
+    }
+}
+
+/// Parses the value of `cluster:`, as in the front matter.
+fn parse_stage(value: &str) -> Result<Stage, TextError> {
+    const EXAMPLE: &str = "cluster: { masters: 3, replicas: 1 }";
+    const KEYS: Keys = &[("cluster", EXAMPLE)];
+    let text = normalize::front_matter(&[&format!("cluster: {value}")]).concat();
+    let mut diagnostics = Diagnostics::new("", &text);
+    let stage = settings::read(&text, KEYS).and_then(|mut settings| {
+        let cluster = settings.settings("cluster", STAGE_KEYS)?;
+        cluster.map_or(Ok(None), |cluster| read_stage(cluster, &mut diagnostics))
+    });
+    match (stage, diagnostics.finish().pop()) {
+        (Err(wrong), _) => Err(whole(value, wrong.error.message, wrong.error.help)),
+        (_, Some(wrong)) => Err(whole(value, wrong.message, wrong.help)),
+        (Ok(stage), None) => {
+            stage.ok_or_else(|| whole(value, "this names no nodes", format!("write `{EXAMPLE}`")))
+        }
+    }
+}
+
+fn hidden(row: SourceLine, text: &str) -> HiddenStep {
+    HiddenStep { line: row.number, text: text.to_owned() }
+}
+
+fn halves<'a>(text: &'a str, form: &str) -> Result<(&'a str, &'a str), TextError> {
+    let halves = text.split_once(['|', '｜']).map(|(left, right)| (left.trim(), right.trim()));
+    halves.ok_or_else(|| whole(text, "a `|` is missing", format!("write `{form}`")))
+}
+
+fn move_number(text: &str) -> Result<u32, TextError> {
+    let number = narrowed(text).parse().ok().filter(|number| (1..=LIMIT_MAX).contains(number));
+    let help = format!("write a number from 1 to {LIMIT_MAX}");
+    number.ok_or_else(|| whole(text, format!("`{text}` is not a number of moves"), help))
+}

@@ -1,0 +1,50 @@
+//! The requests and the state of a challenge, as plain data for front ends.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Score, StarState};
+use crate::format::Move;
+
+/// What a learner can do with a challenge, besides making moves.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum ChallengeRequest {
+    /// Leaves the tour, and replaces the session with that of the challenge.
+    Begin,
+    /// Selects an `option` of a `choice`, both counted from 0.
+    Choose { choice: usize, option: usize },
+    /// Ends the moves, plays the day, and scores it.
+    Finish,
+    /// Goes back to before a prepared day, with the plan kept, or to the start of an operated one.
+    Retry,
+    /// Takes all moves and choices back.
+    Restart,
+    /// Goes on to the end of the level.
+    Skip,
+}
+
+/// A challenge that has begun.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChallengeState {
+    /// The index of its block.
+    pub block: usize,
+    /// The selected option of each choice.
+    pub chosen: Vec<usize>,
+    /// The moves of this try.
+    pub plan: Vec<Move>,
+    /// The moves of the last try that was scored.
+    pub previous: Vec<Move>,
+    /// The number of moves that count against the limit.
+    pub moves: u32,
+    /// The stars at the displayed time.
+    pub stars: Vec<StarState>,
+    /// The score, if this try is over.
+    pub result: Option<Score>,
+    /// The most stars of any try.
+    pub best: u8,
+    /// The number of tries that were scored.
+    pub tries: u32,
+    /// Whether there is an action to take back.
+    pub can_undo: bool,
+}

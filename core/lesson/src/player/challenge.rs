@@ -1,0 +1,197 @@
+//! `Player` methods for a level's challenge: its start, its end, and further tries.
+
+use hashslot_sim::Session;
+
+use super::Player;
+use crate::format::{Challenge, Move, Task, WrittenMove};
+use crate::level::{
+    Action, ActionKind, ChallengeRequest, ChallengeState, Score, StarState, close_shop, evidence,
+    moves_in, run_hidden,
+};
+use crate::{Refusal, RunnerRequest, STEP_GAP, refusal};
+
+/// What outlasts a try. Undo does not change it.
+#[derive(Default)]
+pub(super) struct Tries {
+    chosen: Vec<usize>,
+    previous: Vec<Move>,
+    best: u8,
+    count: u32,
+}
+
+impl Player {
+    /// The state of the challenge; `None` until it has begun.
+    #[doc(hidden)]
+    pub fn challenge(&self) -> Option<ChallengeState> {
+        let (block, _, challenge) = self.lesson().challenge()?;
+        let actions = self.actions_in(block);
+        let result = actions.last()?.score.clone();
+        let shown = actions.partition_point(|action| action.span.0 <= self.session.now());
+        let evidence = evidence(&self.session, &actions[..shown]);
+        let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, false));
+        let last = result.as_ref().filter(|_| self.session.is_at_end());
+        Some(ChallengeState {
+            block,
+            chosen: self.tries.chosen.clone(),
+            plan: plan_of(actions),
+            previous: self.tries.previous.clone(),
+            moves: moves_in(actions),
+            stars: last.map_or_else(|| live.collect(), |score| score.checks.clone()),
+            result,
+            best: self.tries.best,
+            tries: self.tries.count,
+            can_undo: !self.snapshots.is_empty(),
+        })
+    }
+
+    /// Carries out a request about the challenge. The session may be another one afterwards.
+    #[doc(hidden)]
+    pub fn request(&mut self, request: ChallengeRequest) -> Result<(), Refusal> {
+        use ChallengeRequest::*;
+        let lesson = self.lesson().clone();
+        let (block, task, challenge) =
+            lesson.challenge().ok_or_else(|| refusal!("this level has no challenge"))?;
+        match request {
+            Begin | Retry | Restart => {
+                let keeps_plan = request == Retry && challenge.pace.is_none();
+                if self.actions_in(block).is_empty() {
+                    self.begin(block, challenge)?;
+                }
+                while (self.score().is_some() || !keeps_plan) && self.undo().is_ok() {}
+                if request != Retry {
+                    self.tries.chosen.fill(0);
+                }
+                self.runner.enter(block);
+            }
+            Choose { choice, option } => {
+                self.check_playing(block)?;
+                let known = challenge.choices.get(choice).and_then(|one| one.options.get(option));
+                known.ok_or_else(|| refusal!("this challenge has no such option"))?;
+                self.tries.chosen[choice] = option;
+            }
+            Finish => {
+                self.check_playing(block)?;
+                self.seek_present();
+                let mut session = self.session.clone();
+                session.run_for(STEP_GAP);
+                self.commit(Action::at(&session, block, ActionKind::Day), session);
+                self.finish(block, task, challenge);
+            }
+            Skip => {
+                self.verdicts
+                    .entry(block)
+                    .or_insert(RunnerRequest::GoalVerdict { block, spent: None });
+                self.runner.enter(block + 1);
+            }
+        }
+        Ok(())
+    }
+
+    /// Plays one whole try. Moves after the end of an operated day are left out. An error has the
+    /// line of its move.
+    #[doc(hidden)]
+    pub fn play_way(&mut self, moves: &[WrittenMove]) -> Result<Score, (usize, Refusal)> {
+        let line = self.lesson().challenge().map_or(1, |(_, task, _)| task.line);
+        self.request(ChallengeRequest::Restart).map_err(|why| (line, why))?;
+        let mut moves = moves.iter();
+        loop {
+            match (self.score(), moves.next()) {
+                (Some(score), _) => return Ok(score.clone()),
+                (None, Some(written)) => {
+                    self.play_move(&written.what).map_err(|why| (written.line, why))?;
+                }
+                (None, None) => {
+                    self.request(ChallengeRequest::Finish).map_err(|why| (line, why))?
+                }
+            }
+        }
+    }
+
+    fn score(&self) -> Option<&Score> {
+        self.actions.last()?.score.as_ref()
+    }
+
+    /// Fails unless a try at the challenge `block` is under way.
+    pub(super) fn check_playing(&self, block: usize) -> Result<(), Refusal> {
+        if self.score().is_some() {
+            Err(refusal!("the day is over: change your plan, or go on"))
+        } else if self.actions_in(block).is_empty() || self.block() != block {
+            Err(refusal!("start the challenge first"))
+        } else {
+            Ok(())
+        }
+    }
+
+    fn begin(&mut self, block: usize, challenge: &Challenge) -> Result<(), Refusal> {
+        let session = Session::try_new(challenge.setup_in(&self.lesson().front));
+        self.session =
+            session.ok_or_else(|| refusal!("the cluster of this challenge does not form"))?;
+        let failures = run_hidden(&mut self.session, (challenge, &[]), &challenge.setup);
+        self.session.run_for(STEP_GAP);
+        self.actions
+            .push(Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) });
+        self.snapshots.clear();
+        // The records point into the trace of the tour.
+        self.done.clear();
+        self.tries.chosen = vec![0; challenge.choices.len()];
+        self.check_conditions(block);
+        Ok(())
+    }
+
+    /// Runs the events that are due after the last action, and ends an operated day that is over.
+    pub(super) fn after_move(&mut self, block: usize, task: &Task, challenge: &Challenge) {
+        let actions = self.actions_in(block);
+        let (before, moves) = (moves_in(&actions[..actions.len() - 1]), moves_in(actions));
+        let due = challenge.after.iter().filter(|(number, _)| before < *number && *number <= moves);
+        let failures = run_hidden(&mut self.session, (challenge, &[]), due.map(|(_, step)| step));
+        self.extend_action().failures.extend(failures);
+        let is_reached = self.check_conditions(block);
+        if challenge.pace.is_some() && (is_reached || moves >= challenge.limit) {
+            self.finish(block, task, challenge);
+        }
+    }
+
+    /// Plays the day as part of the last action, and scores it. One star finishes the block.
+    fn finish(&mut self, block: usize, task: &Task, challenge: &Challenge) {
+        let began = match challenge.pace {
+            Some(_) => self.actions_in(block)[0].rested,
+            None => self.session.now(),
+        };
+        let failures =
+            run_hidden(&mut self.session, (challenge, &self.tries.chosen), &challenge.day);
+        close_shop(&mut self.session);
+        self.check_conditions(block);
+        let actions = self.actions_in(block);
+        let score = Score::of(task, &challenge.stars, &evidence(&self.session, actions), began);
+        self.tries.previous = plan_of(actions);
+        self.tries.best = self.tries.best.max(score.stars);
+        self.tries.count += 1;
+        self.note_best();
+        if score.stars > 0 {
+            self.runner.enter(block + 1);
+        }
+        let action = self.extend_action();
+        action.failures.extend(failures);
+        action.score = Some(score);
+    }
+
+    /// Lets the last action end at the present.
+    fn extend_action(&mut self) -> &mut Action {
+        let action = self.actions.last_mut().expect("the challenge has begun");
+        (action.rested, action.until) = (self.session.now(), self.session.trace().len());
+        action
+    }
+
+    /// Makes the best try so far the verdict on the challenge.
+    pub(super) fn note_best(&mut self) {
+        if let Some((block, ..)) = self.lesson().challenge().filter(|_| self.tries.count > 0) {
+            let best = u32::from(self.tries.best);
+            let spent = (best > 0).then(|| (Challenge::STARS as u32).saturating_sub(best));
+            self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent });
+        }
+    }
+}
+
+fn plan_of(actions: &[Action]) -> Vec<Move> {
+    actions.iter().flat_map(|action| action.moves.clone()).collect()
+}

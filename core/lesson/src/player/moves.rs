@@ -1,0 +1,89 @@
+//! `Player` methods that list and play the moves of a level.
+
+use hashslot_sim::step::Step;
+
+use super::Player;
+use crate::format::Move;
+use crate::level::{Board, ChallengeRequest, Offer};
+use crate::{Refusal, RunnerRequest, refusal};
+
+#[doc(hidden)]
+impl Player {
+    /// The current task at the end of the run; an error if no move can be made.
+    pub(super) fn board(&self) -> Result<Board<'_>, Refusal> {
+        let task = self.task().ok_or_else(|| match self.next() {
+            RunnerRequest::Done => refusal!("this level is won: go on, or try more in the sandbox"),
+            _ => refusal!("guess first"),
+        })?;
+        if task.challenge.is_some() {
+            self.check_playing(self.block())?;
+        }
+        let last = self.actions_in(self.block()).last();
+        let met = last.map_or_else(|| vec![false; task.wanted.len()], |last| last.met.clone());
+        Ok(Board { task, world: self.session.branch().world(), met })
+    }
+
+    /// The gestures and buttons that the current task offers at the end of the run.
+    pub fn offers(&self) -> Vec<Offer> {
+        self.board().map(|board| board.offers()).unwrap_or_default()
+    }
+
+    /// Each move that the controls allow, once: options, offers, and commands to put together.
+    pub fn all_moves(&self) -> Vec<Move> {
+        let Ok(board) = self.board() else { return Vec::new() };
+        let choices = board.task.challenge.iter().flat_map(|challenge| &challenge.choices);
+        let options = choices.flat_map(|choice| {
+            (0..choice.options.len())
+                .map(|option| Move::Choose { name: choice.name.clone(), option })
+        });
+        let mut moves: Vec<Move> = options.collect();
+        for offer in board.offers() {
+            if !moves.contains(&offer.what) {
+                moves.push(offer.what);
+            }
+        }
+        [moves, board.commands()].concat()
+    }
+
+    /// The gesture or control that would run `steps` now.
+    pub fn move_of(&self, steps: &[Step]) -> Option<Move> {
+        self.board().ok()?.move_of(steps)
+    }
+
+    /// The steps that `what` would run now. A choice has none.
+    pub fn steps_of(&self, what: &Move) -> Option<Vec<Step>> {
+        self.board().ok()?.steps_of(what)
+    }
+
+    /// Makes a move, and returns its output.
+    pub fn play_move(&mut self, what: &Move) -> Result<Vec<String>, Refusal> {
+        let board = self.board()?;
+        let not_offered =
+            || refusal!("this task does not offer `{name}` now", name = what.to_string());
+        if let Move::Choose { name, option } = what {
+            let mut choices = board.task.challenge.iter().flat_map(|challenge| &challenge.choices);
+            let choice = choices.position(|choice| choice.name == *name).ok_or_else(not_offered)?;
+            self.request(ChallengeRequest::Choose { choice, option: *option })?;
+            return Ok(Vec::new());
+        }
+        let steps = board.steps_of(what).ok_or_else(not_offered)?;
+        self.act(&steps)
+    }
+
+    /// Plays the solution of the current task, until the task is done. An error has the line of
+    /// its move.
+    pub fn solve_task(&mut self) -> Result<(), (usize, Refusal)> {
+        let (lesson, block) = (self.lesson().clone(), self.block());
+        let Some(task) = lesson.task(block) else { return Ok(()) };
+        if task.challenge.is_some() {
+            return self.play_way(&task.moves).map(drop);
+        }
+        for written in &task.moves {
+            self.play_move(&written.what).map_err(|why| (written.line, why))?;
+            if self.block() != block {
+                break;
+            }
+        }
+        Ok(())
+    }
+}
