@@ -27,11 +27,13 @@ pub enum Layer {
     Requests,
     /// The keys placed by modulo, by consistent hashing and by slots.
     Placement,
+    /// The requests as the customers of a shop: sold, turned away and lost.
+    Shop,
 }
 
 impl Layer {
     /// All layers, in declaration order.
-    pub const ALL: [Layer; 11] = [
+    pub const ALL: [Layer; 12] = [
         Layer::Keys,
         Layer::Clients,
         Layer::Messages,
@@ -43,6 +45,7 @@ impl Layer {
         Layer::Machines,
         Layer::Requests,
         Layer::Placement,
+        Layer::Shop,
     ];
 
     /// The name in a lesson's front matter.
@@ -59,6 +62,7 @@ impl Layer {
             Layer::Machines => "machines",
             Layer::Requests => "requests",
             Layer::Placement => "placement",
+            Layer::Shop => "shop",
         }
     }
 

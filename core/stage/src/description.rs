@@ -23,7 +23,7 @@ pub fn of_stage(sources: &Sources) -> String {
         ),
         None => plural!(count, "{count} node.", "{count} nodes."),
     }];
-    sentences.extend(stage.ring.iter().take(LISTED_MAX).map(owner));
+    sentences.extend(sources.visible_ring().iter().take(LISTED_MAX).map(owner));
     sentences.extend(scene.focus.iter().map(key));
     sentences.extend(sources.messages.iter().map(|sent| arrow(sources, sent)));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(machine));

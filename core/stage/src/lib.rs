@@ -17,6 +17,7 @@
 //! | the place of a card, an arrow or a label | `layout/` |
 //! | the rows of a card, and their words | `rows/`, one file for each layer |
 //! | elements, classes and the words of other labels | `draw/` |
+//! | the shop's card, chart and lanes | `draw/shop/` |
 //! | the text alternative, for screen readers | `description.rs` |
 //! | the parts that an open prediction hides | `cover.rs` |
 
@@ -25,6 +26,7 @@
 mod cover;
 mod description;
 mod draw;
+mod failure;
 mod figure;
 pub mod geometry;
 mod layout;
@@ -37,11 +39,11 @@ mod text;
 mod units;
 
 pub use cover::Cover;
-pub use draw::{Drawing, NodeCard, Picture, placement_panel, shapes, visible_messages};
+pub use draw::{Drawing, Lane, NodeCard, Picture, placement_panel, shapes, visible_messages};
 pub use figure::Figure;
 pub use layout::{
     ColumnEntry, Columns, Density, FailureDomain, Layout, LayoutPlan, LessonNeeds, Metrics,
-    Placement, hue_class,
+    Placement, StageSetup, hue_class,
 };
 pub use markup::Markup;
 pub use rows::flag_name;

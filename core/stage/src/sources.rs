@@ -4,7 +4,7 @@ use hashslot_base::{Layers, Slot};
 use hashslot_lesson::format::{LookTarget, Staging};
 use hashslot_message::{Locale, Message};
 use hashslot_view::scene::{self, Scene};
-use hashslot_view::{NodeOnStage, ProcessStatus, Stage};
+use hashslot_view::{NodeOnStage, ProcessStatus, SlotArc, Stage};
 
 use crate::{Cover, FailureDomain, Layout, TextMeasure};
 
@@ -28,7 +28,7 @@ pub struct Snapshot<'a> {
 /// The elements that a game level adds to the picture, or hides.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct LevelOverlay {
-    /// Whether the bar hides the owners of the slots.
+    /// Whether the bar shows only the map that the learner has fetched with CLUSTER SLOTS.
     pub hides_slots: bool,
     /// The "click here" prompts shown on node cards, at most one per node.
     pub invitations: Vec<Invitation>,
@@ -89,6 +89,8 @@ pub struct Sources<'a> {
     pub real_nodes: &'a [RealNode<'a>],
     /// The overlay of the game level, if the lesson is a level.
     pub level: Option<&'a LevelOverlay>,
+    /// A level's sentence on what has happened. One about a running failover replaces it.
+    pub caption: Option<&'a str>,
     /// The number of external client connections, if the simulated cluster is served over TCP.
     pub connections: Option<u32>,
     /// In a large cluster, the port of a node whose shard is shown in detail; `None` for the first.
@@ -120,6 +122,7 @@ impl<'a> Sources<'a> {
             alarmed: &[],
             real_nodes: &[],
             level: None,
+            caption: None,
             connections: None,
             chosen: None,
         }
@@ -127,6 +130,16 @@ impl<'a> Sources<'a> {
 
     pub(crate) fn render(&self, message: &Message) -> String {
         message.render(self.locale)
+    }
+
+    /// The slot ranges that the learner may see: the actual ones, or the map they last fetched.
+    pub(crate) fn visible_ring(&self) -> &'a [SlotArc] {
+        if self.hides_owners() { &self.scene.fetched_map } else { &self.stage.ring }
+    }
+
+    /// Whether a level withholds the actual owners of the slots.
+    pub(crate) fn hides_owners(&self) -> bool {
+        self.level.is_some_and(|level| level.hides_slots)
     }
 
     pub(crate) fn is_narrow(&self) -> bool {

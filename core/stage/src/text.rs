@@ -48,6 +48,26 @@ pub trait TextMeasure {
         if kept.is_empty() { kept } else { format!("{}\u{2026}", kept.trim_end()) }
     }
 
+    /// The text as one line, or as two of similar width if it is wider than `room`.
+    fn two_lines(&self, font: Font, text: &str, size: f64, room: f64) -> Vec<String> {
+        let width = |text: &str| self.width(font, text, size);
+        if width(text) <= room {
+            return vec![text.to_owned()];
+        }
+        // A line may break at a space, and before a CJK ideograph.
+        let breaks = text.match_indices(|letter| matches!(letter, ' ' | '\u{4e00}'..='\u{9fff}'));
+        let splits = breaks.map(|(at, _)| (&text[..at], text[at..].trim_start()));
+        let best =
+            splits.take_while(|(first, _)| width(first) <= room).min_by_key(|(first, rest)| {
+                let is_sentence = first.ends_with(['.', '\u{3002}']) && width(rest) <= room;
+                (!is_sentence, width(first).max(width(rest)) as u32)
+            });
+        match best {
+            Some((first, rest)) => vec![first.to_owned(), self.fit(font, rest, size, room)],
+            None => vec![self.fit(font, text, size, room)],
+        }
+    }
+
     /// The first of several wordings that fits, or else the last one, shortened.
     fn choose(&self, font: Font, wordings: &[&str], size: f64, room: f64) -> String {
         let fitting = wordings.iter().find(|text| self.width(font, text, size) <= room);

@@ -28,6 +28,7 @@ mod reason;
 mod redirects;
 mod rules;
 pub mod scene;
+pub mod shop;
 mod slot_map;
 mod stage;
 mod timeline;

@@ -18,8 +18,8 @@ const FUNNELS_MAX: usize = 24;
 const PINS_MAX: usize = 3;
 
 pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
-    let ring = &sources.stage.ring;
-    if sources.level.is_some_and(|level| level.hides_slots) {
+    let ring = sources.visible_ring();
+    if ring.is_empty() {
         let (size, centre) = (layout.metrics.font - 0.5, layout.bar.centre());
         let question = sources.render(&message!("who owns which slots?"));
         let width = sources.measure.width(Font::Bold, &question, size);
@@ -39,7 +39,11 @@ pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
         let hue = owner_in(ring, *slot).and_then(|owner| layout.hue(owner));
         circle(&["dot", hue_class(hue)], above_bar(layout, *slot), 4.5)
     };
-    group(&["slots"]).decorative().children(runs).children(sources.key_slots.iter().map(dot))
+    // Dots for only some of the keys would misstate how they are spread.
+    let masters = sources.stage.nodes.iter().filter(|node| !node.slots.is_empty());
+    let is_complete = masters.map(|node| node.keys).sum::<u64>() <= sources.key_slots.len() as u64;
+    let dots = sources.key_slots.iter().filter(|_| is_complete).map(dot);
+    group(&["slots"]).decorative().children(runs).children(dots)
 }
 
 /// The centre of a marker for `slot` (a key's dot or a pin's head), just above the slot bar.
@@ -66,6 +70,9 @@ fn slot_range(
     let (range, size) = (format!("{first}\u{2013}{last}"), layout.metrics.font - 0.5);
     let [long, short] = match owner {
         None => [message!("slots {range}: no owner", range), message!("{range}: no owner", range)],
+        Some(_) if sources.hides_owners() => {
+            [message!("your map: {range}", range), Message::verbatim(&range)]
+        }
         Some(_) if is_down => [
             message!("slots {range}: owner is down", range),
             message!("{range}: owner is down", range),
@@ -170,8 +177,11 @@ fn chosen_pins(sources: &Sources) -> Vec<Pin> {
     let is_exchange = scene.messages.iter().any(|sent| sent.kind == MessageKind::Command);
     let has_keys = sources.level.is_some() || is_exchange && sources.layers.has(Layer::Keys);
     let keys = scene.focus.iter().filter(|_| has_keys).map(|key| key_pin(key, &scene.focus));
+    let shop = scene.shop.as_ref().filter(|_| sources.layout.shop.is_some());
+    let hot = shop.and_then(|shop| shop.hot_key.as_ref());
+    let hot = hot.map(|(key, slot)| (*slot, [key, key].map(Message::verbatim)));
     let mut pins: Vec<Pin> = Vec::new();
-    for pin in open.chain(atomic).chain(keys) {
+    for pin in open.chain(atomic).chain(keys).chain(hot) {
         if pins.len() < PINS_MAX && pins.iter().all(|(slot, _)| *slot != pin.0) {
             pins.push(pin);
         }

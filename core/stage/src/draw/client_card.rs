@@ -24,6 +24,8 @@ pub struct Client {
     shared_by: Vec<String>,
     pub area: Rect,
     pub is_outside: bool,
+    /// The ports of the nodes to which its path is cut.
+    pub cut_from: Vec<u16>,
     /// The card's `aria-label`, which includes the rows that do not fit.
     pub description: String,
     is_map_stale: bool,
@@ -41,6 +43,10 @@ pub fn cards(sources: &Sources) -> Vec<Client> {
         None => ClientCard { name: "client".to_owned(), ..ClientCard::default() },
     };
     let mut shown: Vec<&ClientCard> = sources.scene.clients.iter().collect();
+    // The shop's card has the figures of the workload.
+    shown.retain(|client| {
+        layout.shop.is_none() || !matches!(client.role, ClientRole::Workload { .. })
+    });
     if shown.is_empty() {
         shown.push(&unused);
     }
@@ -110,6 +116,7 @@ impl Client {
             shared_by: Vec::new(),
             area: Rect { bottom: area.top + metrics.height(rows.len()), ..area },
             is_outside: client.is_outside,
+            cut_from: client.cut_from.clone(),
             description: description::of_client(sources, &title, &note[0], &all),
             is_map_stale: client.is_map_stale,
             title,

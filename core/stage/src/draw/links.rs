@@ -6,6 +6,7 @@ use hashslot_lesson::format::LookTarget;
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::{Fault, NodeOnStage, RoleOnStage, Stage};
 
+use super::client_card::Client;
 use super::shapes::{decorative, group, path, pill, rect, text};
 use crate::geometry::{Point, Rect, Route};
 use crate::layout::labels::Labels;
@@ -62,7 +63,12 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (
 
 /// Draws the network faults and the links that the lesson highlights. Returns the lines and the
 /// labels separately.
-pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup, Markup) {
+pub fn faults(
+    sources: &Sources,
+    layout: &Layout,
+    clients: &[Client],
+    labels: &mut Labels,
+) -> (Markup, Markup) {
     let stage = sources.stage;
     let (mut lines, mut pills) = (Vec::new(), Vec::new());
     let sides = if stage.seen_by.is_none() { partition(stage) } else { Vec::new() };
@@ -84,6 +90,7 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Marku
             labels.pill(&sources.render(&label), &route)
         }));
         lines.extend(outlines.into_iter().map(|area| rect("split", area, 14.0)));
+        lines.extend(clients.iter().filter_map(|client| enclosed(layout, client, side)));
     }
     let highlighted = sources.highlights.iter().filter_map(|target| match target {
         LookTarget::Link(one, other) => Some((one.number(), other.number(), None)),
@@ -100,6 +107,17 @@ pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Marku
     }
     let faults = || group(&["faults", "tone-bad"]).decorative();
     (faults().children(lines).into(), faults().children(pills.iter().map(pill)).into())
+}
+
+/// Extends the outline of a partition's `side` to a client that reaches only that side.
+fn enclosed(layout: &Layout, client: &Client, side: &[u16]) -> Option<Markup> {
+    let is_inside =
+        layout.spots.keys().all(|port| side.contains(port) != client.cut_from.contains(port));
+    let spots = side.iter().filter(|_| is_inside).filter_map(|port| layout.spots.get(port));
+    let route = routes::to_node(layout, client.area, *spots.min_by_key(|spot| spot.row)?, false);
+    let outline =
+        rect("split", client.area.grown(if layout.is_narrow() { 3.0 } else { 6.0 }), 14.0);
+    Some(Markup::List(vec![path(&["corridor"], route.path()).into(), outline]))
 }
 
 /// Returns the endpoints and label of each network fault that needs its own line: one not already

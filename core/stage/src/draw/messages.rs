@@ -17,8 +17,11 @@ const CROSS_RADIUS: f64 = 11.0;
 
 /// The messages of `scene` that belong to the active `layers`.
 pub fn visible_messages(scene: &Scene, layers: Layers) -> Vec<Message> {
+    // Without client cards, commands for visible keys come from the shop's card.
+    let has_sender = layers.has(Layer::Clients)
+        || layers.has(Layer::Shop) && layers.has(Layer::Keys) && scene.shop.is_some();
     let is_on = |message: &&Message| match (message.kind, &message.from, &message.to) {
-        (_, Party::Client(_), _) | (_, _, Party::Client(_)) => layers.has(Layer::Clients),
+        (_, Party::Client(_), _) | (_, _, Party::Client(_)) => has_sender,
         (MessageKind::Keys, ..) => layers.has(Layer::Keys),
         (MessageKind::Replication, ..) => layers.has(Layer::Replication),
         (MessageKind::Bus, ..) => layers.has(Layer::Messages),
@@ -30,6 +33,9 @@ pub fn visible_messages(scene: &Scene, layers: Layers) -> Vec<Message> {
 pub fn route(layout: &Layout, clients: &[Client], from: &Party, to: &Party) -> Option<Route> {
     let node = |port: &u16| layout.spots.get(port).copied();
     let to_node = |name: &String, port: &u16, is_reply: bool| {
+        if let Some(shop) = layout.shop.filter(|_| clients.is_empty()) {
+            return Some(routes::to_node(layout, shop, node(port)?, is_reply));
+        }
         let client = clients.iter().find(|client| client.stands_for(name))?;
         Some(match layout.network.filter(|_| client.is_outside) {
             Some(frame) => routes::to_port(layout, frame, client.area, node(port)?, is_reply),

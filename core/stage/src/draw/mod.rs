@@ -4,8 +4,10 @@
 //! above the cards.
 
 mod bar;
+mod caption;
 mod client_card;
 mod client_overflow;
+mod hash_ring;
 mod links;
 mod messages;
 mod moves;
@@ -15,9 +17,11 @@ mod picture;
 mod placement;
 mod row;
 pub mod shapes;
+mod shop;
 mod zones;
 
 pub use messages::visible_messages;
 pub use node_card::NodeCard;
 pub use picture::{Drawing, Picture};
 pub use placement::placement_panel;
+pub use shop::Lane;

@@ -9,8 +9,8 @@ use hashslot_node::Opinion;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::row;
-use super::shapes::{group, path, rect, text, translate};
-use crate::geometry::{Point, Rect, px};
+use super::shapes::{group, head, rect, text, translate};
+use crate::geometry::{Point, Rect};
 use crate::layout::LABELLED_MIN;
 use crate::markup::{Attribute, Element, Markup};
 use crate::rows::{self, RenderedRow};
@@ -62,14 +62,21 @@ impl NodeCard {
         let all = rows::of_node(sources, node).into_iter().map(|row| row.render(sources.locale));
         let all: Vec<RenderedRow> = all.collect();
         let room = if is_tile { 0 } else { metrics.rows(spot.area.height()) };
-        let rows = rows::most_important(&all, room);
+        let mut rows = rows::most_important(&all, room);
+        let unseen = rows::mark_hidden_keys(&all, &mut rows, node.keys);
         let height = if is_tile { spot.area.height() } else { metrics.height(rows.len()) };
         let flagged = |flags: [Opinion; 2]| {
             let views = node.opinions.iter().filter(|view| flags.contains(&view.opinion));
             views.map(|view| view.by).collect()
         };
         let name = name(sources, node);
-        let note = note(sources, node, truth).map(|note| note.map(|text| sources.render(&text)));
+        let note = match (note(sources, node, truth), unseen) {
+            (Some([_, note]), Some(keys)) => {
+                Some([message!("{one}, {next}", one = note, next = keys), note])
+            }
+            (note, keys) => note.or(keys.map(|keys| [keys.clone(), keys])),
+        };
+        let note = note.map(|note| note.map(|text| sources.render(&text)));
         NodeCard {
             port: node.port,
             area: Rect { bottom: spot.area.top + height, ..spot.area },
@@ -140,20 +147,9 @@ impl NodeCard {
             return self.tile(whole, measure);
         }
         let (radius, width) = (self.metrics.padding, whole.width());
-        let corner = |x: f64, y: f64| format!("a{0} {0} 0 0 1 {1} {2}", px(radius), px(x), px(y));
         let head = match self.rows.is_empty() {
             true => rect("head", whole, radius),
-            false => {
-                let outline = format!(
-                    "M0 {}V{}{}H{}{}V{0}z",
-                    px(self.metrics.header),
-                    px(radius),
-                    corner(radius, -radius),
-                    px(width - radius),
-                    corner(radius, radius),
-                );
-                path(&["head"], outline).into()
-            }
+            false => head(width, self.metrics.header, radius).into(),
         };
         let rows = row::rows(&self.rows, width, self.metrics, measure);
         Markup::List(vec![rect("frame", whole, radius), head, self.header(measure).into(), rows])
@@ -241,7 +237,7 @@ fn note(
         (_, RoleOnStage::Replica { of: Some(master) }) => {
             same(message!("of {master}", master = Arg::Node(master)))
         }
-        (_, RoleOnStage::Master) if !sources.stage.ring.is_empty() => {
+        (_, RoleOnStage::Master) if !sources.stage.ring.is_empty() && !sources.hides_owners() => {
             same(match slot_count(&node.slots) {
                 0 => message!("no slots"),
                 count => plural!(count, "{count} slot", "{count} slots"),

@@ -1,11 +1,13 @@
-//! Draws one state of the stage as SVG: the bar, links, messages and cards, in paint order.
+//! Draws one state of the stage as SVG: the bar, caption, links, messages and cards, in paint order.
 
 use hashslot_base::Layer;
 use hashslot_view::NodeOnStage;
 use hashslot_view::scene::{Message, MessageKind, Party};
 
+use super::caption;
 use super::client_card::{self, Client};
-use super::shapes::group;
+use super::shapes::{decorative, group};
+use super::shop::{self, Lane, ShopCard};
 use super::{NodeCard, bar, links, messages, moves, network, zones};
 use crate::geometry::{Rect, Route, Size};
 use crate::layout::labels::Labels;
@@ -21,6 +23,8 @@ const DETAILS_MAX: usize = 4;
 /// One frame of the cluster diagram: its cards, and the layout adjusted to their actual heights.
 pub struct Picture {
     layout: Layout,
+    shop: Option<ShopCard>,
+    lanes: Vec<Lane>,
     clients: Vec<Client>,
     cards: Vec<NodeCard>,
     /// The full cards of the selected shard, when a large cluster's nodes are drawn as small cells.
@@ -60,7 +64,13 @@ impl Picture {
         }
         let has_clients = sources.layers.has(Layer::Clients);
         let clients = if has_clients { client_card::cards(sources) } else { Vec::new() };
-        Picture { layout, clients, cards, details: details(sources) }
+        let (shop, lanes) = (ShopCard::of(sources), shop::lanes(sources));
+        Picture { layout, shop, lanes, clients, cards, details: details(sources) }
+    }
+
+    /// The lanes of the shop, with their latest requests.
+    pub fn lanes(&self) -> &[Lane] {
+        &self.lanes
     }
 
     /// The route of a message; `None` if one of its ends is not on the stage.
@@ -68,10 +78,11 @@ impl Picture {
         messages::route(&self.layout, &self.clients, from, to)
     }
 
-    /// The text alternatives of the client cards and the node cards.
+    /// The text alternatives of the cards of the shop, the clients and the nodes.
     pub fn card_descriptions(&self) -> impl Iterator<Item = String> + '_ {
         let clients = self.clients.iter().map(|client| client.description.clone());
-        clients.chain(self.cards.iter().map(|card| card.description.clone()))
+        let shop = self.shop.iter().map(|shop| shop.description.clone());
+        shop.chain(clients).chain(self.cards.iter().map(|card| card.description.clone()))
     }
 
     /// Draws the picture. `sources` must be the same as were passed to `Picture::of`.
@@ -90,13 +101,15 @@ impl Picture {
     /// Returns the elements, and their vertical extent.
     fn content(&self, sources: &Sources) -> (Markup, (f64, f64)) {
         let (layout, metrics, measure) = (&self.layout, self.layout.metrics, sources.measure);
-        let mut labels = Labels::new(Rect::of(layout.size).grown(-3.0), metrics.font, measure);
+        let mut bounds = Rect::of(layout.size).grown(-3.0);
+        bounds.bottom = layout.caption.map_or(bounds.bottom, |caption| caption.top);
+        let mut labels = Labels::new(bounds, metrics.font, measure);
         let toolbar = match layout.is_narrow() {
             true => Rect::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
             false => Rect::at(0.0, 0.0, layout.size.width, TOOLBAR_HEIGHT),
         };
         let cards = self.cards.iter().chain(&self.details).map(|card| card.area);
-        let clients = self.clients.iter().map(|client| client.area);
+        let clients = self.clients.iter().map(|client| client.area).chain(layout.shop);
         let bar = (layout.bar.height() > 0.0).then_some(layout.bar);
         cards.chain(clients).chain(bar).chain([toolbar]).for_each(|area| labels.reserve(area));
 
@@ -109,7 +122,7 @@ impl Picture {
         let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
         let pins = bar.map(|_| bar::pins(sources, layout, &mut labels));
         let (replication, link_labels) = links::replication(sources, layout, &mut labels);
-        let (faults, fault_labels) = links::faults(sources, layout, &mut labels);
+        let (faults, fault_labels) = links::faults(sources, layout, &self.clients, &mut labels);
         let (moves, move_labels) = moves::draw(sources, &moving, &mut labels);
         let (arrows, arrow_labels) = messages::draw(&routed, &mut labels);
         let clients = self.clients.iter().map(|client| client.draw(metrics, measure));
@@ -118,7 +131,10 @@ impl Picture {
         let (top, bottom) = labels.vertical_extent(toolbar);
         let frame_bottom =
             layout.network.map(|frame| frame.bottom).or(layout.has_zones.then_some(layout.floor));
+        let bottom = bottom.max(frame_bottom.unwrap_or_default());
+        let (caption, caption_bottom) = caption::draw(sources, bottom).unzip();
         let content = Markup::List(vec![
+            decorative(self.lanes.iter().map(Lane::draw)),
             frames.into(),
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),
@@ -126,6 +142,7 @@ impl Picture {
             faults,
             moves,
             arrows,
+            self.shop.as_ref().map(|shop| shop.draw(sources)).into(),
             group(&["clients"]).children(clients).into(),
             group(&["nodes"]).children(nodes).into(),
             group(&["details"]).decorative().children(details).into(),
@@ -135,8 +152,9 @@ impl Picture {
             fault_labels,
             move_labels,
             arrow_labels,
+            caption.into(),
         ]);
-        (content, (top, bottom.max(frame_bottom.unwrap_or_default())))
+        (content, (top, caption_bottom.unwrap_or(bottom)))
     }
 }
 
@@ -183,12 +201,12 @@ mod tests {
     use crate::tests::{Monospace, Run};
     use crate::{Cover, LayoutPlan, LessonNeeds};
 
-    /// The picture of four shards after `lines`, with all layers.
+    /// The picture of four shards after `lines`, with all layers but the shop.
     fn picture(lines: &[&str], cover: Option<&Cover>) -> Picture {
         let run = Run::of(4, 1, lines);
         let (snapshot, front) = (run.snapshot(), &run.lesson.front);
         let needs = LessonNeeds { has_client_rows: true, ..LessonNeeds::default() };
-        let layers = Layer::ALL.into_iter().collect();
+        let layers = Layer::ALL.into_iter().filter(|&layer| layer != Layer::Shop).collect();
         let size = Size { width: 1020.0, height: 730.0 };
         let layout = LayoutPlan::of(&snapshot, &front.cluster, needs, layers).layout(size);
         let sources =

@@ -7,6 +7,7 @@ use hashslot_message::{Arg, Locale, Message, Piece, join_sentences, message, plu
 use hashslot_view::Stage;
 use hashslot_view::scene::{DETAILED_NODES_MAX, HashRing, KeyPlacement, PlacedKey};
 
+use super::hash_ring;
 use crate::markup::{Attribute, Element, Markup};
 use crate::rows::Tone;
 use crate::units::slot_count;
@@ -45,8 +46,9 @@ pub fn placement_panel(
         return panel.child(line("p", "legend", text)).into();
     };
     let servers = Servers::of(snapshot, founding, placement);
+    let shown = if has_virtual_nodes { &placement.virtual_ring } else { &placement.ring };
+    let circle = hash_ring::draw(shown, |port| servers.class(port), locale);
     let switch = Element::new("label")
-        .child((!has_virtual_nodes).then(|| circle(&placement.ring, &servers)))
         .child(Markup::VirtualNodesSwitch(has_virtual_nodes))
         .child(virtual_nodes_label(locale));
     panel
@@ -54,7 +56,9 @@ pub fn placement_panel(
         .with(Attribute::AriaLabel, message!("Three rules that place keys").render(locale))
         .child(line("p", "legend", legend(placement)))
         .child(card(&modulo(placement), &servers, None, locale))
-        .child(card(&ring(placement, has_virtual_nodes), &servers, Some(switch), locale))
+        .child(
+            card(&ring(placement, has_virtual_nodes), &servers, Some(switch), locale).child(circle),
+        )
         .child(card(&slots(placement, snapshot.stage), &servers, None, locale))
         .into()
 }
@@ -125,7 +129,7 @@ fn modulo(placement: &KeyPlacement) -> Rule<'_> {
 }
 
 fn ring(placement: &KeyPlacement, has_virtual_nodes: bool) -> Rule<'_> {
-    let HashRing { keys, shares } =
+    let HashRing { keys, shares, .. } =
         if has_virtual_nodes { &placement.virtual_ring } else { &placement.ring };
     let mut sentences = vec![match (has_virtual_nodes, placement.newest.map(Arg::Node)) {
         (true, _) => message!("Many pieces (virtual nodes) even it out."),
@@ -217,20 +221,6 @@ fn count_on(keys: &[PlacedKey], port: u16) -> usize {
 
 fn element(tag: &'static str, class: &str) -> Element {
     Element::new(tag).classes(&[class])
-}
-
-/// Draws each server's share of the ring.
-fn circle(ring: &HashRing, servers: &Servers) -> Element {
-    let arcs = ring.shares.iter().scan(0, |start: &mut u32, &(port, share)| {
-        let arc = element("circle", servers.class(port))
-            .with(Attribute::R, "8")
-            .with(Attribute::PathLength, "100")
-            .with(Attribute::StrokeDasharray, format!("{share} 100"))
-            .with(Attribute::StrokeDashoffset, format!("-{start}"));
-        *start += u32::from(share);
-        Some(arc)
-    });
-    element("svg", "circle").with(Attribute::ViewBox, "-10 -10 20 20").decorative().children(arcs)
 }
 
 fn card(rule: &Rule, servers: &Servers, control: Option<Element>, locale: &dyn Locale) -> Element {

@@ -1,8 +1,8 @@
 //! Fits the rows of a card into its width, and draws them.
 
-use super::shapes::{cross, group, rect, text};
+use super::shapes::{circle, cross, group, rect, text};
 use crate::geometry::{Point, Rect};
-use crate::markup::{Attribute, Element, Markup};
+use crate::markup::{Attribute, Markup};
 use crate::rows::{Kind, RenderedRow, SlotStrip, Tone};
 use crate::{Font, Metrics, TextMeasure, hue_class};
 
@@ -30,7 +30,7 @@ pub fn rows(
 fn fonts(row: &RenderedRow) -> (Font, Font) {
     match row.kind {
         Kind::Key(_) => (Font::Mono, Font::Mono),
-        Kind::Tag | Kind::Crosses(_) => (Font::Bold, Font::Bold),
+        Kind::Tag | Kind::Crosses(_) | Kind::Votes(..) => (Font::Bold, Font::Bold),
         _ if row.tone == Tone::Plain => (Font::Sans, Font::Sans),
         _ => (Font::Sans, Font::Bold),
     }
@@ -66,21 +66,28 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
     (measure.fit(name_font, short, size, room - value_width(&value) - gap), value)
 }
 
-fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasure) -> Element {
+fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasure) -> Markup {
     let size = metrics.font;
+    let more = if row.more_keys > 0 { format!("+{}", row.more_keys) } else { String::new() };
+    let taken = if more.is_empty() { 0.0 } else { measure.width(Font::Sans, &more, size) + 3.0 };
+    let more =
+        text(&more, Font::Sans, size, Point::new(area.right, area.centre().y), "end more-keys");
+    let area = Rect { right: area.right - taken, ..area };
     let is_boxed = matches!(row.kind, Kind::Tag | Kind::Key(_));
     let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
     let (radius, pitch) = (size * 0.55, size * 1.25);
-    let crosses = match row.kind {
-        Kind::Crosses(count) => count.min((area.width() * 0.5 / pitch) as u32),
+    let marks = match row.kind {
+        Kind::Crosses(count) | Kind::Votes(_, count) => {
+            count.min((area.width() * 0.5 / pitch) as u32)
+        }
         _ => 0,
     };
-    let room = area.width() - 2.0 * inner - f64::from(crosses) * pitch;
+    let room = area.width() - 2.0 * inner - f64::from(marks) * pitch;
     let (name, value) = fitted(row, size, room, measure);
     let (name_font, value_font) = fonts(row);
     let mut y = area.centre().y;
     let (class, state, background) = match &row.kind {
-        Kind::Pair => ("pair", "", Markup::default()),
+        Kind::Pair | Kind::KeyCount => ("pair", "", Markup::default()),
         Kind::Tag => ("tag", "", rect("box", area, 6.0)),
         Kind::Key(state) => ("key", *state, rect("box", area, 6.0)),
         Kind::Gauge(percent) => {
@@ -94,19 +101,31 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
             let strip = Rect { left: area.left + taken, top: y - 5.0, bottom: y + 5.0, ..area };
             ("map", "", slot_strip(map, strip))
         }
+        Kind::Votes(votes, _) => {
+            let vote = |index: u32| {
+                let x = area.right - radius - f64::from(marks - 1 - index) * pitch;
+                circle(
+                    &[if index < *votes { "granted" } else { "" }],
+                    Point::new(x, y),
+                    radius - 1.0,
+                )
+            };
+            ("vote-count", "", (0..marks).map(vote).collect())
+        }
         Kind::Crosses(_) => {
             let centre = |index| Point::new(area.right - radius - f64::from(index) * pitch, y);
-            ("crosses", "", (0..crosses).map(|index| cross(centre(index), radius)).collect())
+            ("crosses", "", (0..marks).map(|index| cross(centre(index), radius)).collect())
         }
     };
     let element = group(&["row", class, state, row.tone.class()])
         .child(background)
         .child(text(&name, name_font, size, Point::new(area.left + inner, y), "left"))
         .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
-    match row.kind {
+    let element = match row.kind {
         Kind::Key(_) => element.with(Attribute::DataRef, format!("key {}", row.name)),
         _ => element,
-    }
+    };
+    Markup::List(vec![element.into(), more])
 }
 
 fn slot_strip(map: &SlotStrip, strip: Rect) -> Markup {

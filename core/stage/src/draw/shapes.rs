@@ -45,6 +45,13 @@ pub(crate) fn path(classes: &[&str], outline: String) -> Element {
     Element::new("path").classes(classes).with(Attribute::D, outline)
 }
 
+/// The background of a card's header: a rectangle at the origin whose upper corners are rounded.
+pub(crate) fn head(width: f64, height: f64, radius: f64) -> Element {
+    let (right, height, r) = (px(width - radius), px(height), px(radius));
+    let arc = format!("a{r} {r} 0 0 1 {r}");
+    path(&["head"], format!("M0 {height}V{r}{arc} -{r}H{right}{arc} {r}V{height}z"))
+}
+
 pub(crate) fn circle(classes: &[&str], centre: Point, radius: f64) -> Element {
     Element::new("circle")
         .classes(classes)

@@ -14,7 +14,8 @@ use crate::{FailureDomain, Font, Layout, Sources};
 
 pub fn frames(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
     let (locations, measure) = (&sources.scene.locations, sources.measure);
-    let mut areas: BTreeMap<FailureDomain, Rect> = BTreeMap::new();
+    let empty = |(name, area): &(String, Rect)| (FailureDomain::Machine(name.clone()), *area);
+    let mut areas: BTreeMap<FailureDomain, Rect> = layout.vacancies.iter().map(empty).collect();
     for location in locations {
         if let Some((domain, area)) = FailureDomain::of(location).zip(layout.area(location.port)) {
             areas.entry(domain).and_modify(|all| *all = all.union(area)).or_insert(area);

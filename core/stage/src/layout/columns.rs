@@ -111,6 +111,11 @@ impl Columns {
         }
     }
 
+    /// The number of nodes in the longest column.
+    pub(crate) fn depth(&self) -> usize {
+        self.0.iter().map(Vec::len).max().unwrap_or(1)
+    }
+
     /// All nodes, column by column.
     pub fn entries(&self) -> impl Iterator<Item = ColumnEntry> + '_ {
         self.0.iter().flatten().copied()

@@ -1,9 +1,10 @@
 //! The layout of the stage. One unit is one CSS pixel.
 //!
-//! From the top: clients, a lane for their messages, the bar of slots, masters, replicas. Places
+//! From the top: shop, clients, a lane for requests, the bar of slots, masters, replicas. Places
 //! depend on the size of the stage and on the columns, never on the contents of a card, so nothing
 //! moves while keys come and go.
 
+mod bands;
 mod columns;
 pub(crate) mod labels;
 mod plan;
@@ -16,9 +17,9 @@ use hashslot_base::SLOT_COUNT;
 use hashslot_view::scene::DETAILED_NODES_MAX;
 
 use crate::geometry::{Point, Rect, Size};
+use bands::Bands;
 pub use columns::{ColumnEntry, Columns, hue_class};
-use plan::LayoutOptions;
-pub use plan::{LayoutPlan, LessonNeeds};
+pub use plan::{LayoutPlan, LessonNeeds, StageSetup};
 pub use zones::FailureDomain;
 
 /// The level of detail at which nodes are drawn.
@@ -46,8 +47,10 @@ pub struct Metrics {
 }
 
 impl Metrics {
+    const HUGE: Metrics = Metrics { font: 14.5, header: 44.0, pitch: 31.0, padding: 13.0 };
     const LARGE: Metrics = Metrics { font: 13.0, header: 38.0, pitch: 28.0, padding: 11.0 };
     const MEDIUM: Metrics = Metrics { font: 12.0, header: 29.0, pitch: 22.0, padding: 8.0 };
+    const TOUCH: Metrics = Metrics { font: 11.5, header: 30.0, pitch: 22.0, padding: 6.0 };
     const SMALL: Metrics = Metrics { font: 11.0, header: 24.0, pitch: 19.0, padding: 5.0 };
 
     /// The height of a card with `rows` rows.
@@ -88,6 +91,12 @@ pub struct Layout {
     pub metrics: Metrics,
     /// The place of each node, by port.
     pub spots: BTreeMap<u16, Placement>,
+    /// Each machine without nodes, with the area that its first card would have.
+    pub vacancies: Vec<(String, Rect)>,
+    /// The card of the shop, if it is drawn.
+    pub shop: Option<Rect>,
+    /// The lowest place for a level's caption, which nothing else may use.
+    pub caption: Option<Rect>,
     /// The horizontal strip reserved for the client cards.
     pub clients: Rect,
     /// The frame around the nodes' container network, if it is drawn.
@@ -108,10 +117,7 @@ pub struct Layout {
     pub has_zones: bool,
 }
 
-/// The height reserved for the panel that says which machine or zone failures the cluster survives.
-const SURVIVAL_HEIGHT: f64 = 104.0;
 const NARROW: f64 = 620.0;
-const WIDTH_MAX: f64 = 1_240.0;
 const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
 const MASTER_ROWS_MAX: usize = 6;
 const REPLICA_ROWS_MAX: usize = 4;
@@ -134,90 +140,52 @@ const TILES: [(f64, f64); 9] = [
 pub(crate) const LABELLED_MIN: f64 = 36.0;
 
 impl Layout {
-    fn of(columns: &Columns, options: LayoutOptions, size: Size) -> Layout {
-        let is_narrow = size.width < NARROW;
-        let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
-        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
-        let metrics = match height {
-            height if is_narrow || height < 380.0 => Metrics::SMALL,
-            height if height < 600.0 || depth > 2 => Metrics::MEDIUM,
-            _ => Metrics::LARGE,
-        };
-        let ease = ((height - 150.0 * depth as f64 - 120.0) / 380.0).clamp(0.0, 1.0);
-        let eased = |least: f64, most: f64| (least + (most - least) * ease).round();
-        let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
-        let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
-        let (left, right) = (margin, size.width - margin);
-        let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
+    fn of(plan: &LayoutPlan, size: Size) -> Layout {
+        let bands = Bands::of(plan, size, 0.0);
+        let layout = Layout::within(&bands, plan, size);
+        let slack = bands.nodes.bottom - layout.floor;
+        match plan.options.is_level && slack > 0.0 {
+            true => Layout::within(&Bands::of(plan, size, slack), plan, size),
+            false => layout,
+        }
+    }
 
-        let top = if is_narrow { 6.0 } else { eased(40.0, 48.0) };
-        let is_tall = size.height > 420.0 && !options.has_network;
-        let client_rows = if options.has_client_rows { 1 + usize::from(is_tall) } else { 0 };
-        let mut clients =
-            band(top, if options.has_clients { metrics.height(client_rows) } else { 0.0 });
-        if is_narrow {
-            // Leave space for the layers button in the corner.
-            (clients.left, clients.right) = (left, right - 40.0);
-        }
-        let wall = clients.bottom + eased(if is_narrow { 44.0 } else { 62.0 }, 124.0);
-        let inner_clients = band(wall + eased(16.0, 28.0), metrics.header);
-        let above = if options.has_network { inner_clients } else { clients };
-        let lane = match (options.has_clients, options.has_bar) {
-            _ if options.has_network => eased(if is_narrow { 22.0 } else { 32.0 }, 56.0),
-            (true, true) => eased(58.0, 140.0),
-            (true, false) => eased(44.0, 90.0),
-            (false, _) => eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
-        };
-        let bar = band(above.bottom + lane, if options.has_bar { metrics.font + 9.0 } else { 0.0 });
-        let funnel = match options.has_network {
-            true => 10.0,
-            false => eased(if is_narrow { 12.0 } else { 26.0 }, 48.0),
-        };
-        let mut room = Rect { left, right, top: bar.bottom + funnel, bottom: height - 8.0 };
-        if options.has_zones {
-            let (above, inset) = if is_narrow { (12.0, 3.0) } else { (eased(24.0, 52.0), 12.0) };
-            room = room.grown(-inset);
-            room.top = bar.bottom + above + zones::TITLE_HEIGHT;
-        }
-        if options.has_network {
-            let inset = if is_narrow { 8.0 } else { 34.0 };
-            (room.left, room.right) = (left + inset, right - inset);
-            room.bottom -= metrics.network_title_height();
-        }
+    fn within(bands: &Bands, plan: &LayoutPlan, size: Size) -> Layout {
+        let Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, caption } =
+            *bands;
         let mut layout = Layout {
             size,
             density: Density::Cards,
             metrics,
             spots: BTreeMap::new(),
+            vacancies: Vec::new(),
+            shop,
             clients,
             network: None,
             inner_clients,
             bar,
             detail: Rect::default(),
+            caption,
             gutter: 0.0,
             floor: 0.0,
             is_one_band: true,
-            has_zones: options.has_zones,
+            has_zones: plan.options.has_zones,
         };
-        let gap = match options.has_zones {
-            true => eased(6.0, 24.0),
-            false if options.has_network => eased(if is_narrow { 12.0 } else { 24.0 }, 40.0),
-            false => eased(if is_narrow { 16.0 } else { 28.0 }, 64.0),
-        };
-        if columns.entries().count() > DETAILED_NODES_MAX || !layout.place_cards(columns, room, gap)
-        {
-            layout.place_tiles(columns, room);
+        let is_large = plan.columns.entries().count() > DETAILED_NODES_MAX;
+        if is_large || !layout.place_cards(plan, nodes, gap) {
+            layout.place_tiles(&plan.columns, nodes);
         }
         layout.floor = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
         let bottom = layout.floor + metrics.network_title_height();
-        layout.network = options.has_network.then_some(Rect { left, top: wall, right, bottom });
+        layout.network = plan.options.has_network.then_some(Rect { top: wall, bottom, ..bar });
         layout
     }
 
     /// Places the nodes as cards. Returns `false` if they do not fit.
-    fn place_cards(&mut self, columns: &Columns, room: Rect, gap: f64) -> bool {
+    fn place_cards(&mut self, plan: &LayoutPlan, room: Rect, gap: f64) -> bool {
+        let LayoutPlan { columns, options, empty_machines } = plan;
         let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
-        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1);
+        let depth = columns.depth();
         let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
         self.gutter = gutter.min(60.0).round();
         let width =
@@ -227,10 +195,15 @@ impl Layout {
             return false;
         }
         let rows = ((spare - metrics.padding * depth as f64) / metrics.pitch).max(0.0) as usize;
-        let below = (rows * 9 / 10 / depth).min(REPLICA_ROWS_MAX);
+        let (even, most) = match options.is_level {
+            true if options.has_keys => (rows / depth, MASTER_ROWS_MAX),
+            true => (rows / depth, REPLICA_ROWS_MAX),
+            false => (rows * 9 / 10 / depth, MASTER_ROWS_MAX),
+        };
+        let below = even.min(REPLICA_ROWS_MAX);
         let heights = match self.has_zones {
             true => [(rows / depth).min(ZONED_ROWS_MAX); 2],
-            false => [(rows - below * (depth - 1)).min(MASTER_ROWS_MAX), below],
+            false => [(rows - below * (depth - 1)).min(most), below],
         };
         let heights = heights.map(|rows| metrics.height(rows));
         // The horizontal distance between columns: spread evenly, so each lies below its slots.
@@ -241,6 +214,10 @@ impl Layout {
         let first = room.left + (room.width() - width - step * (count - 1.0)) / 2.0;
         for (index, column) in columns.0.iter().enumerate() {
             let (left, mut top) = ((first + step * index as f64).round(), room.top);
+            if column.is_empty() {
+                let machine = empty_machines[self.vacancies.len()].clone();
+                self.vacancies.push((machine, Rect::at(left, top, width, heights[0])));
+            }
             for (row, &entry) in column.iter().enumerate() {
                 let height = heights[row.min(1)];
                 self.place(entry, Rect::at(left, top, width, height), row);
@@ -270,7 +247,7 @@ impl Layout {
     /// `false` if they do not fit in `room`, unless `must` forces the layout.
     fn place_bands(&mut self, columns: &Columns, room: Rect, tile: (f64, f64), must: bool) -> bool {
         let ((width, height), count) = (tile, columns.0.len().max(1));
-        let depth = columns.0.iter().map(Vec::len).max().unwrap_or(1) as f64;
+        let depth = columns.depth() as f64;
         let space = (height / 6.0).ceil();
         let bands = count.div_ceil((((room.width() + space) / (width + space)) as usize).max(1));
         let band_height = depth * (height + space) + 2.0 * space;
@@ -343,14 +320,6 @@ pub(crate) fn side_by_side(band: Rect, count: usize) -> impl Iterator<Item = Rec
 mod tests {
     use super::*;
 
-    const ALL: LayoutOptions = LayoutOptions {
-        has_bar: true,
-        has_clients: true,
-        has_client_rows: true,
-        has_zones: false,
-        has_survival: false,
-        has_network: false,
-    };
     const SIZES: [(f64, f64); 4] =
         [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];
 
@@ -358,7 +327,14 @@ mod tests {
         let entry =
             |index, row| ColumnEntry { port: 7000 + index + row * masters, hue: Some(index) };
         let column = |index| (0..=replicas).map(|row| entry(index, row)).collect();
-        Layout::of(&Columns((0..masters).map(column).collect()), ALL, Size { width, height })
+        let options = plan::LayoutOptions {
+            has_bar: true,
+            has_clients: true,
+            has_client_rows: true,
+            ..Default::default()
+        };
+        let columns = Columns((0..masters).map(column).collect());
+        LayoutPlan { columns, options, empty_machines: Vec::new() }.layout(Size { width, height })
     }
 
     #[test]

@@ -19,6 +19,10 @@ pub struct LessonNeeds {
     pub has_outer_network: bool,
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
+    /// Whether the lesson is a level, which has no toolbar, larger cards and a caption.
+    pub is_level: bool,
+    /// Whether the run will have customers or a workload.
+    pub has_shop: bool,
 }
 
 impl LessonNeeds {
@@ -41,7 +45,36 @@ impl LessonNeeds {
             has_client_rows: lab_steps(lesson).any(makes_client),
             has_outer_network: lab_steps(lesson).any(is_outer),
             has_caches: lesson.source.contains("CLIENT TRACKING"),
+            is_level: lesson.is_level(),
+            has_shop: lab_steps(lesson)
+                .any(|step| matches!(step, Step::Shop(_) | Step::Workload { .. })),
         }
+    }
+}
+
+/// What a lesson, or the challenge of a level, asks of the stage.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StageSetup {
+    /// The initial layers.
+    pub layers: Layers,
+    /// The parts that get room from the start.
+    pub needs: LessonNeeds,
+    /// The initial cluster.
+    pub founding: LessonStage,
+}
+
+impl StageSetup {
+    /// `is_challenge` says whether the cluster on the stage is that of the lesson's challenge.
+    pub fn of(lesson: &Lesson, is_challenge: bool) -> StageSetup {
+        let challenge = lesson.challenge().filter(|_| is_challenge).map(|(.., found)| found);
+        let named = challenge.and_then(|found| found.layers).or(lesson.front.staging.layers);
+        let mut needs = LessonNeeds::of(lesson);
+        needs.has_shop |= named.is_some_and(|layers| layers.has(Layer::Shop));
+        // A level always shows the arrows of a vote.
+        let layers = named.unwrap_or_else(|| lesson.layers()).iter();
+        let layers = layers.chain(needs.is_level.then_some(Layer::Messages)).collect();
+        let founding = challenge.and_then(|found| found.cluster.as_ref());
+        StageSetup { layers, needs, founding: founding.unwrap_or(&lesson.front.cluster).clone() }
     }
 }
 
@@ -57,7 +90,7 @@ fn lab_steps(lesson: &Lesson) -> impl Iterator<Item = &Step> {
 }
 
 /// The elements besides the nodes that need space.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct LayoutOptions {
     pub has_bar: bool,
     pub has_clients: bool,
@@ -69,13 +102,21 @@ pub(super) struct LayoutOptions {
     pub has_survival: bool,
     /// Whether the nodes are drawn inside a container network, with outside clients above it.
     pub has_network: bool,
+    pub has_shop: bool,
+    /// Whether there is at most one client card, which then fits beside the shop.
+    pub has_one_client: bool,
+    /// Whether cards list their keys, and so can use many rows.
+    pub has_keys: bool,
+    pub is_level: bool,
 }
 
 /// All inputs of a [`Layout`] except the stage's size. A plan seldom changes, so suits a cache key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LayoutPlan {
-    columns: Columns,
-    options: LayoutOptions,
+    pub(super) columns: Columns,
+    pub(super) options: LayoutOptions,
+    /// The machine of each empty column.
+    pub(super) empty_machines: Vec<String>,
 }
 
 impl LayoutPlan {
@@ -97,7 +138,12 @@ impl LayoutPlan {
             && layers.has(Layer::Clients)
             && zones.is_none()
             && stage.nodes.len() <= DETAILED_NODES_MAX;
+        let has_card = |client: &&ClientCard| !matches!(client.role, ClientRole::Workload { .. });
         let options = LayoutOptions {
+            has_shop: layers.has(Layer::Shop) && (needs.has_shop || scene.shop.is_some()),
+            has_one_client: scene.clients.iter().filter(has_card).count() <= 1,
+            has_keys: layers.has(Layer::Keys),
+            is_level: needs.is_level,
             has_network,
             has_zones: zones.is_some(),
             has_survival: false,
@@ -106,7 +152,8 @@ impl LayoutPlan {
             has_clients: layers.has(Layer::Clients),
             has_client_rows: needs.has_client_rows || scene.clients.iter().any(has_state),
         };
-        LayoutPlan { columns: zones.unwrap_or(shards), options }
+        let empty_machines = scene.empty_machines.clone();
+        LayoutPlan { columns: zones.unwrap_or(shards), options, empty_machines }
     }
 
     /// Sets whether to reserve room for the panel that says which failures the cluster survives.
@@ -118,7 +165,7 @@ impl LayoutPlan {
 
     /// Lays out a stage of this size.
     pub fn layout(&self, size: Size) -> Layout {
-        Layout::of(&self.columns, self.options, size)
+        Layout::of(self, size)
     }
 }
 

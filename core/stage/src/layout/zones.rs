@@ -34,7 +34,7 @@ struct Position<'a> {
 }
 
 /// Regroups the nodes of `shards` into one or more columns per machine or zone, keeping their shard
-/// colours. `None` if no node is assigned to a machine.
+/// colours. An empty machine has an empty column. `None` if no node is assigned to a machine.
 pub fn columns(shards: &Columns, scene: &Scene) -> Option<Columns> {
     scene.locations.iter().find(|location| location.machine.is_some())?;
     let position = |ColumnEntry { port, .. }| {
@@ -51,7 +51,13 @@ pub fn columns(shards: &Columns, scene: &Scene) -> Option<Columns> {
         let depth = if frame[0].0.is_unplaced { 2 } else { depth_max };
         frame.chunks(frame.len().div_ceil(frame.len().div_ceil(depth)))
     });
-    Some(Columns(columns.map(|column| column.iter().map(|&(_, entry)| entry).collect()).collect()))
+    let columns = columns.map(|column| {
+        (column[0].0.domain.clone(), column.iter().map(|&(_, entry)| entry).collect())
+    });
+    let empty = |name: &String| (Some(FailureDomain::Machine(name.clone())), Vec::new());
+    let mut columns: Vec<_> = columns.chain(scene.empty_machines.iter().map(empty)).collect();
+    columns.sort_by_key(|(domain, _)| (domain.is_none(), domain.clone()));
+    Some(Columns(columns.into_iter().map(|(_, column)| column).collect()))
 }
 
 #[cfg(test)]

@@ -50,6 +50,9 @@ pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
         (None, Some(node)) if client.is_outside => {
             [message!("outside, connected to {node}", node), message!("outside")]
         }
+        (None, Some(node)) if 2 * client.cut_from.len() > sources.stage.nodes.len() => {
+            [message!("cut off with {node}", node), message!("cut off")]
+        }
         (None, Some(node)) if sources.has_network() => {
             [message!("inside, at {node}", node), message!("inside")]
         }

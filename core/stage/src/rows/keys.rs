@@ -5,7 +5,7 @@ use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::scene::{KeyChip, KeyState, Link, NodeScene, OpenSlot};
 use hashslot_view::{NodeOnStage, ProcessStatus, ValueSummary};
 
-use super::{Kind, Row, Tone, key_count, verbatim};
+use super::{Kind, RenderedRow, Row, Tone, key_count, verbatim};
 use crate::{Sources, duration};
 
 /// A value longer than this is left out to make room for the time to live.
@@ -44,15 +44,40 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     chips.sort_by_key(|(_, chip)| chip.order);
     let mut rows: Vec<Row> = hidden.iter().map(|name| covered(verbatim(name))).collect();
     rows.extend(chips.iter().map(|&(place, chip)| key_row(sources, scene, chip, place as u8)));
-    let is_stored = |chip: &&KeyChip| matches!(chip.state, KeyState::Present | KeyState::Stale);
+    let is_stored = |chip: &&KeyChip| {
+        matches!(chip.state, KeyState::Present | KeyState::Stale | KeyState::Stranded)
+    };
     let count = scene.keys.count;
     if cover.is_none()
         && (count > 3 || count > scene.keys.chips.iter().filter(is_stored).count() as u64)
     {
         let total = plural!(count, "{count} key in all", "{count} keys in all");
-        rows.push(Row::plain(11, total).or(key_count(count)));
+        rows.push(Row::new(Kind::KeyCount, 11, total, None).or(key_count(count)));
     }
     rows
+}
+
+/// Notes on the last key among the `kept` rows how many of the node's `count` keys did not fit. If
+/// no key was kept, returns their number for the header instead.
+pub fn mark_hidden_keys(
+    all: &[RenderedRow],
+    kept: &mut [RenderedRow],
+    count: u64,
+) -> Option<Message> {
+    let is_stored = |row: &RenderedRow| matches!(row.kind, Kind::Key("" | "used" | "stale"));
+    let is_count = |row: &RenderedRow| row.kind == Kind::KeyCount;
+    let listed =
+        |rows: &[RenderedRow]| rows.iter().filter(|row| is_stored(row) || is_count(row)).count();
+    let is_covered = all.iter().any(|row| row.kind == Kind::Key("covered"));
+    if is_covered || kept.iter().any(is_count) || listed(kept) == listed(all) {
+        return None;
+    }
+    let hidden = count.saturating_sub(listed(kept) as u64);
+    let Some(last) = kept.iter_mut().rfind(|row| is_stored(row)) else {
+        return Some(key_count(count));
+    };
+    last.more_keys = hidden;
+    None
 }
 
 /// Returns the quoted text of a short string value, for [`Row::quoted`]; `None` for other values.

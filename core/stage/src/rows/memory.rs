@@ -17,14 +17,13 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         let row = || Row::pair(16, message!("memory"), verbatim(bytes(used)));
         return Vec::from_iter((node.role == RoleOnStage::Master).then(row));
     };
-    let amounts = match sources.is_narrow() {
-        true => percent(used.saturating_mul(100) / max),
-        false => part_of(bytes(used), bytes(max)),
-    };
-    let gauge = |name| Row::gauge(3, name, amounts, (used, max));
-    let gauge = match used > max {
-        true => gauge(message!("memory is full")).or(message!("full")).toned(Tone::Bad),
-        false => gauge(message!("memory")).toned(Tone::Own),
+    let gauge = |name, value| Row::gauge(3, name, value, (used, max)).toned(Tone::Own);
+    let limit = verbatim(bytes(max));
+    // The last accepted write can exceed the limit, so a full node names only the limit.
+    let gauge = match (used > max, sources.is_narrow()) {
+        (true, _) => gauge(message!("memory is full"), limit).or(message!("full")).toned(Tone::Bad),
+        (false, true) => gauge(limit, percent(used.saturating_mul(100) / max)),
+        (false, false) => gauge(message!("memory"), part_of(bytes(used), bytes(max))).or_blank(),
     };
     let policy = (memory.policy != "noeviction")
         .then(|| Row::pair(9, message!("evicts by"), verbatim(&memory.policy)).or(message!("by")));

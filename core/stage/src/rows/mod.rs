@@ -10,6 +10,7 @@ pub mod clients;
 mod disk;
 mod keys;
 mod known_nodes;
+mod level;
 mod machines;
 mod memory;
 mod moves;
@@ -19,6 +20,7 @@ mod real_node;
 mod replication;
 mod requests;
 mod row;
+mod shop;
 mod slot_map;
 mod work;
 
@@ -27,14 +29,27 @@ use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::NodeOnStage;
 
 use crate::{Sources, duration};
+pub use keys::mark_hidden_keys;
 pub use opinions::flag_name;
 pub use replication::LinkState;
 pub use row::{Kind, RenderedRow, Row, SlotStrip, Tone, most_important};
 
 /// The order of the layers on a card.
-const ORDER: [Layer; 10] = {
+const ORDER: [Layer; 11] = {
     use Layer::*;
-    [Machines, Opinions, Messages, Requests, Clients, Memory, Keys, Channels, Replication, Disk]
+    [
+        Machines,
+        Opinions,
+        Messages,
+        Requests,
+        Clients,
+        Memory,
+        Shop,
+        Keys,
+        Channels,
+        Replication,
+        Disk,
+    ]
 };
 
 /// The rows of a node, from all active layers.
@@ -57,6 +72,9 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         }
         return rows;
     };
+    if sources.level.is_some() {
+        rows.extend(level::rows(sources, node, scene));
+    }
     rows.extend(addresses::own(sources, node));
     rows.extend(addresses::wrong(sources, node, scene));
     rows.extend(moves::rows(sources, node));
@@ -76,6 +94,7 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
             Layer::Machines => machines::rows(sources, node),
             Layer::Channels => channels::rows(node, scene),
             Layer::Requests => requests::rows(scene),
+            Layer::Shop => shop::rows(sources, node),
             Layer::Placement => Vec::new(),
         });
     }

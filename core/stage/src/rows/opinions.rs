@@ -57,8 +57,10 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     }
     let is_hidden = sources.cover.is_some_and(|cover| cover.hides_health);
     if node.health == Health::Fail && !node.slots.is_empty() && !is_hidden {
-        let row = Row::pair(7, message!("refuses keys: cluster is"), message!("down"));
-        rows.push(row.or(message!("cluster")).toned(Tone::Bad));
+        let rank = if sources.level.is_some() { 1 } else { 7 };
+        rows.push(
+            Row::tag(rank, Tone::Bad, message!("refuses all keys")).or(message!("refuses all")),
+        );
     }
     rows
 }
@@ -188,7 +190,7 @@ fn vote(vote: Vote, is_replica: bool) -> Row {
     }
 }
 
-fn candidacy(candidacy: Candidacy) -> Vec<Row> {
+pub fn candidacy(candidacy: Candidacy) -> Vec<Row> {
     let row = match candidacy {
         Candidacy::Waiting { rank, left } => {
             let row = Row::pair(1, message!("rank {rank}: asks for votes in", rank), time(left));

@@ -26,6 +26,8 @@ pub struct RenderedRow {
     pub short: String,
     pub value: String,
     pub quoted: String,
+    /// The number of further keys for which the card has no room.
+    pub more_keys: u64,
     pub tone: Tone,
     pub rank: u8,
 }
@@ -44,6 +46,10 @@ pub enum Kind {
     Map(SlotStrip),
     /// A name, followed by one X mark per failure; holds the number of failures.
     Crosses(u32),
+    /// A name, followed by a circle for each vote; holds the votes received and those needed.
+    Votes(u32, u32),
+    /// The number of all keys of a node.
+    KeyCount,
 }
 
 /// A client's slot map, drawn as a strip. Ranges are `(start, end)`, as fractions of all slots.
@@ -127,6 +133,7 @@ impl Row {
             short: render(self.short),
             value: render(self.value),
             quoted: render(self.quoted),
+            more_keys: 0,
             tone: self.tone,
             rank: self.rank,
         }

@@ -66,9 +66,13 @@ pub struct ClientCard {
     #[doc(hidden)]
     #[serde(skip)]
     pub report: Option<ClientReport>,
+    /// The ports of the nodes to which the client's path is cut.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub cut_from: Vec<u16>,
 }
 
-binary_fields!(ClientCard: unreachable_target, report);
+binary_fields!(ClientCard: unreachable_target, report, cut_from);
 
 /// The kind of client that a card represents.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -255,7 +259,10 @@ fn card(context: &Context, actor: ActorId, client: &Client, role: ClientRole) ->
     let endpoint = pending_endpoint(client).or((!is_aware).then(|| client.at()));
     let stale_slots = slot_cache::stale_ranges(context, client);
     let unreachable = endpoint.and_then(|to| addresses::unreachable(context, actor, to));
+    let paths = context.world.network().paths();
+    let cut_off = context.world.servers().filter(|&(node, ..)| paths.is_cut(actor, node));
     let mut card = ClientCard {
+        cut_from: cut_off.map(|(_, port, _)| port.number()).collect(),
         name: card_name(context, actor),
         role,
         node: match last.filter(|_| is_aware) {

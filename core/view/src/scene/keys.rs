@@ -181,6 +181,14 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
     Keys { count: keyspace.len() as u64, chips, open: open.collect() }
 }
 
+/// The key that the last command read in vain at `node`, while the node still lacks it.
+pub(super) fn missing(context: &Context, node: &Subject) -> Option<String> {
+    let call = context.history.calls.last().filter(|call| call.node == node.port)?;
+    let key =
+        call.keys.first().filter(|_| !call.is_write && call.success() == Some(&Reply::Null))?;
+    node.server.node.keyspace().get_stored(key).is_none().then(|| quote_arg(key))
+}
+
 fn first_use(context: &Context, key: &Bytes) -> usize {
     let mut keys = context.history.calls.iter().flat_map(|call| &call.keys);
     keys.position(|used| *used == key).unwrap_or(FOLLOWED_MAX << 16)

@@ -46,6 +46,7 @@ pub use requests::request_counts;
 pub use slot_cache::MapEntry;
 
 use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_message::binary_fields;
 use hashslot_node::{Gauges, WorkStatus};
 use hashslot_sim::World;
 use hashslot_sim::actor::Server;
@@ -53,12 +54,14 @@ use hashslot_sim::client::Endpoint;
 use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
 
+use super::shop::{self, Shop};
 use super::stage::Ports;
-use super::{Milestones, Stage};
+use super::{Milestones, SlotArc, Stage};
 use history::History;
 
 /// The details drawn on the cluster diagram at one instant: keys, clients, messages and so on.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub struct Scene {
     /// Pairs of `(node port, shard id)`. A shard's id is the port of its first master, and does not
     /// change on failover.
@@ -82,10 +85,25 @@ pub struct Scene {
     /// The comparison of sharding schemes. `None` outside a cluster, in a single node's view, above
     /// [`DETAILED_NODES_MAX`] nodes, without keys, and above [`KeyPlacement::KEYS_MAX`] keys.
     pub placement: Option<KeyPlacement>,
+    /// The shop, if the run has customers, a workload or requests of real clients.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub shop: Option<Shop>,
+    /// The machines whose nodes have all moved away, sorted by name.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub empty_machines: Vec<String>,
+    /// The slot owners in the last reply to CLUSTER SLOTS at a prompt; empty before the first.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub fetched_map: Vec<SlotArc>,
 }
+
+binary_fields!(Scene: shop, empty_machines, fetched_map);
 
 /// The displayed details of one node, grouped by layer (a topic that the user can show or hide).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub struct NodeScene {
     /// The node's port.
     pub port: u16,
@@ -109,7 +127,17 @@ pub struct NodeScene {
     pub wrong_addresses: Vec<WrongAddress>,
     /// The node's share of the workload generator's recent requests.
     pub requests: Requests,
+    /// The key for which the node answered the last command with nil.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub missing_key: Option<String>,
+    /// The node's `min-replicas-to-write`.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub replicas_min: u64,
 }
+
+binary_fields!(NodeScene: missing_key, replicas_min);
 
 /// The largest cluster for which per-node layers are computed; larger ones have no room to display
 /// them.
@@ -168,6 +196,9 @@ pub fn scene(
         messages: messages::of(&context),
         locations: machines::of(&context),
         moves: moves::of(&context),
+        fetched_map: slot_cache::fetched(&context),
+        shop: shop::of(world, stage),
+        empty_machines: world.placement().vacant().map(ToString::to_string).collect(),
         lost_writes: followed.lost.iter().map(|write| write.position).collect(),
     }
 }
@@ -194,6 +225,8 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             channels: channels::of(followed, &subject),
             wrong_addresses: addresses::wrong(context, &subject),
             requests: requests::of(subject.port, &counts, &hot_ports),
+            missing_key: keys::missing(context, &subject),
+            replicas_min: server.node.config().min_replicas_to_write,
             keys,
         }
     };

@@ -1,14 +1,18 @@
 //! A cluster-aware client's slot map, compared with the current owners of the slots.
 
+use std::net::Ipv4Addr;
+
 use hashslot_base::{ActorId, Slot, SlotRange, slot_of_key};
 use hashslot_node::Service;
-use hashslot_sim::client::slot_cache::CachedRange;
-use hashslot_sim::client::{Client, ClientNote, Redirect};
+use hashslot_sim::client::slot_cache::{CachedRange, SlotCache};
+use hashslot_sim::client::{Client, ClientNote, Endpoint, Redirect};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::network::paths::AddrLookup;
 use serde::{Deserialize, Serialize};
 
 use super::Context;
+use super::clients::{PROMPT, card_name};
+use crate::SlotArc;
 
 /// The entry of a client's slot map that its last command with a key has used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,4 +59,19 @@ pub(super) fn entry(context: &Context, actor: ActorId, client: &Client) -> Optio
         _ => None,
     });
     Some(MapEntry { slot, redirect })
+}
+
+/// The map in the last reply to CLUSTER SLOTS at a prompt.
+pub(super) fn fetched(context: &Context) -> Vec<SlotArc> {
+    let calls = context.history.calls.iter().rev().filter(|call| call.is(&["cluster", "slots"]));
+    let map = calls.filter(|call| card_name(context, call.client) == PROMPT).find_map(|call| {
+        let map =
+            SlotCache::from_reply(call.success()?, Endpoint::new(Ipv4Addr::LOCALHOST, call.node))?;
+        let arc = |run: &CachedRange| SlotArc {
+            slots: run.slots,
+            owner: Some(context.port_at(run.by, call.at)),
+        };
+        Some(map.runs().iter().map(arc).collect())
+    });
+    map.unwrap_or_default()
 }

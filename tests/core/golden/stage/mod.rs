@@ -3,19 +3,21 @@
 //! Text widths are estimated. Real fonts, the timeline and the page's buttons are checked by
 //! `textFaults` in the browser tests' `inspect.js`.
 
+mod contents;
+mod levels;
 mod overlap;
 mod self_test;
 
 use std::cell::Cell;
 
-use hashslot_core::base::{Layer, Layers};
+use hashslot_core::base::Layer;
 use hashslot_core::lab::{Pause, ViewState};
 use hashslot_core::lesson::{Block, Lesson, Predict, RunnerRequest};
 use hashslot_message::English;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{
-    Cover, EstimatedWidths, LayoutPlan, LessonNeeds, Markup, Picture, Snapshot, Sources,
-    visible_messages,
+    Cover, EstimatedWidths, LayoutPlan, LevelOverlay, Markup, Picture, Snapshot, Sources,
+    StageSetup, visible_messages,
 };
 use libtest_mimic::Trial;
 
@@ -26,28 +28,33 @@ use overlap::Boxes;
 const LAPTOP: Size = Size { width: 946.0, height: 480.0 };
 /// The same for a viewport of 390 by 844.
 const PHONE: Size = Size { width: 390.0, height: 346.0 };
+/// The stage of a level, which has no timeline, at 1440 by 900 and at 390 by 844.
+const LEVEL_SIZES: [Size; 2] =
+    [Size { width: 1020.0, height: 780.0 }, Size { width: 390.0, height: 450.0 }];
 
 pub fn trials() -> Vec<Trial> {
-    vec![trial("stage/each_kind_of_fault_is_found", self_test::each_kind_of_fault_is_found)]
+    let own = trial("stage/each_kind_of_fault_is_found", self_test::each_kind_of_fault_is_found);
+    [own].into_iter().chain(contents::trials()).chain(levels::trials()).collect()
 }
 
 /// Checks the view states of one lesson.
 pub struct StageCheck {
     lesson: Lesson,
-    layers: Layers,
-    needs: LessonNeeds,
+    /// The setups outside and inside the lesson's challenge.
+    setups: [StageSetup; 2],
     message_labels: Cell<usize>,
 }
 
 impl StageCheck {
     pub fn new(lesson: Lesson) -> StageCheck {
-        let (layers, needs) = (lesson.layers(), LessonNeeds::of(&lesson));
-        StageCheck { lesson, layers, needs, message_labels: Cell::new(0) }
+        let setups = [false, true].map(|is_challenge| StageSetup::of(&lesson, is_challenge));
+        StageCheck { lesson, setups, message_labels: Cell::new(0) }
     }
 
     /// Panics if the stage has no text, or one that is covered or cut off, on a laptop or a phone.
     pub fn assert_legible(&self, shown: &ViewState) {
-        for size in [LAPTOP, PHONE] {
+        let taller = LEVEL_SIZES.into_iter().filter(|_| shown.level.is_some());
+        for size in [LAPTOP, PHONE].into_iter().chain(taller) {
             let boxes = Boxes::of(&self.draw(shown, size));
             let place = format!("after {} events, at {size:?}", shown.until);
             assert!(boxes.has_text(), "{place}: the stage has no text");
@@ -62,26 +69,35 @@ impl StageCheck {
         self.message_labels.get()
     }
 
-    /// Draws `shown` as the page's `StagePanel` does for a lesson.
+    /// Draws `shown` as the page's `StagePanel` does.
     fn draw(&self, shown: &ViewState, size: Size) -> Markup {
-        let (front, layers) = (&self.lesson.front, self.layers);
+        let (front, level) = (&self.lesson.front, shown.level.as_ref());
+        let is_challenge = level.is_some_and(|level| level.challenge.is_some());
+        let StageSetup { layers, needs, ref founding } = self.setups[usize::from(is_challenge)];
+        let overlay = level.map(|level| LevelOverlay {
+            hides_slots: self.lesson.task(level.block).is_some_and(|task| task.hides_slots),
+            ..LevelOverlay::default()
+        });
+        let caption = level.and_then(|level| Some(level.caption.as_ref()?.english()));
         let snapshot = Snapshot {
             stage: &shown.stage,
             scene: &shown.scene,
             first_port: shown.ports.first().copied().unwrap_or_default(),
             cli_at: shown.cli_at,
             is_sandbox: false,
-            key_slots: &[],
+            key_slots: level.map_or(&[], |level| &level.key_slots),
         };
-        let layout = LayoutPlan::of(&snapshot, &front.cluster, self.needs, layers)
-            .with_survival_panel(layers.has(Layer::Machines))
+        let layout = LayoutPlan::of(&snapshot, founding, needs, layers)
+            .with_survival_panel(layers.has(Layer::Machines) && !is_challenge)
             .layout(size);
         let cover = self.open_prediction(shown).map(|predict| Cover::of(predict, &snapshot));
         let speaker = shown.now.as_ref().and_then(|event| event.actor.port());
         let sources = Sources {
             messages: &visible_messages(&shown.scene, layers),
             cover: cover.as_ref(),
-            has_caches: self.needs.has_caches,
+            has_caches: needs.has_caches,
+            level: overlay.as_ref(),
+            caption: caption.as_deref(),
             chosen: speaker.map(|port| port.number()),
             ..Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &EstimatedWidths)
         };

@@ -43,6 +43,11 @@ impl Boxes {
         !self.texts.is_empty()
     }
 
+    /// The contents of all texts, in paint order.
+    pub fn into_texts(self) -> Vec<String> {
+        self.texts.into_iter().map(|text| text.content).collect()
+    }
+
     pub fn message_labels(&self) -> usize {
         self.texts.iter().filter(|text| text.context.is_in_message).count()
     }

@@ -1,20 +1,29 @@
-//! The canvas above the stage, on which messages move.
+//! The canvas above the stage, on which messages and customers move.
 //!
 //! Moving SVG elements would lay the picture out anew in every frame, so dots are painted. Frames
 //! are requested only while something moves.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::f64::consts::TAU;
 use std::rc::Rc;
 
 use gloo::utils::window;
-use hashslot_stage::geometry::Size;
+use hashslot_core::base::SimDuration;
+use hashslot_stage::Lane;
+use hashslot_stage::geometry::{Point, Size};
+use hashslot_view::shop::Outcome;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
-use super::sprites::{SPRITES_MAX, Sprite};
+use super::sprites::{self, LOOP_MS, MESSAGES_MAX, Sprite, SpriteKind};
+
+/// The usual time between two view states while time flows.
+const UPDATE_MS: f64 = 100.0;
+/// How long a colour is cached. The theme can change at any time.
+const COLOURS_MS: f64 = 500.0;
 
 /// The animation state, shared by clones. The stage adds sprites and the canvas paints them.
 #[derive(Clone, Default)]
@@ -25,10 +34,14 @@ type OnFrame = Closure<dyn FnMut(f64)>;
 
 #[derive(Default)]
 struct AnimatorState {
-    sprites: RefCell<Vec<Sprite>>,
+    messages: RefCell<Vec<Sprite>>,
+    customers: RefCell<Vec<Sprite>>,
+    /// The time at which the customers stop repeating.
+    loop_end_ms: Cell<f64>,
     canvas: RefCell<Option<HtmlCanvasElement>>,
-    /// The `color` of the canvas, read when dots are added.
-    colour: RefCell<Option<String>>,
+    /// The values of the colour tokens in use.
+    colours: RefCell<BTreeMap<&'static str, String>>,
+    colours_expire_ms: Cell<f64>,
     frame: Cell<Option<i32>>,
     on_frame: RefCell<Option<OnFrame>>,
 }
@@ -45,24 +58,39 @@ impl Animator {
         window().performance().map_or(0.0, |performance| performance.now())
     }
 
-    /// Adds sprites to the animation, dropping the oldest beyond `SPRITES_MAX`.
-    pub fn add(&self, sprites: Vec<Sprite>) {
+    /// Adds messages to the animation, dropping the oldest beyond `MESSAGES_MAX`.
+    pub fn add_messages(&self, sprites: Vec<Sprite>) {
         if sprites.is_empty() {
             return;
         }
-        *self.0.colour.borrow_mut() = None;
-        let mut all = self.0.sprites.borrow_mut();
+        let mut all = self.0.messages.borrow_mut();
         all.extend(sprites);
-        let over = all.len().saturating_sub(SPRITES_MAX);
+        let over = all.len().saturating_sub(MESSAGES_MAX);
         all.drain(..over);
-        drop(all);
         self.0.request_frame();
     }
 
-    /// Removes all sprites.
-    pub fn clear(&self) {
-        self.0.sprites.borrow_mut().clear();
+    pub fn clear_messages(&self) {
+        self.0.messages.borrow_mut().clear();
         self.0.request_frame();
+    }
+
+    /// Replaces the customers who have not set out yet with the requests in `lanes`, which cover
+    /// `window`. Those under way go on only if the run `is_continued`, and their lane is in place.
+    pub fn set_customers(&self, lanes: &[Lane], window: SimDuration, is_continued: bool) {
+        let (now_ms, mut all) = (Animator::now_ms(), self.0.customers.borrow_mut());
+        let before = std::mem::take(&mut *all);
+        for lane in lanes {
+            let own = || before.iter().filter(|sprite| is_continued && sprite.is_in(lane));
+            let from_ms = if own().next().is_some() { now_ms } else { f64::MIN };
+            all.extend(own().filter(|sprite| sprite.start_ms < now_ms).cloned());
+            let next = sprites::customers(lane, window, now_ms, UPDATE_MS).into_iter();
+            all.extend(next.filter(|sprite| sprite.start_ms >= from_ms));
+        }
+        self.0.loop_end_ms.set(now_ms + LOOP_MS);
+        if !(all.is_empty() && before.is_empty()) {
+            self.0.request_frame();
+        }
     }
 
     fn attach(&self, canvas: Option<HtmlCanvasElement>) {
@@ -75,6 +103,7 @@ impl Animator {
             }
         });
         *self.0.on_frame.borrow_mut() = Some(on_frame);
+        self.0.request_frame();
     }
 
     fn detach(&self) {
@@ -104,35 +133,79 @@ impl AnimatorState {
         let context = canvas.get_context("2d").ok().flatten();
         let Some(context) = context.and_then(|context| context.dyn_into().ok()) else { return };
         let context: CanvasRenderingContext2d = context;
-        let mut sprites = self.sprites.borrow_mut();
-        sprites.retain(|sprite| !sprite.is_over(now_ms));
-        clear(&context, canvas);
-        if sprites.is_empty() {
+        let (mut messages, mut customers) =
+            (self.messages.borrow_mut(), self.customers.borrow_mut());
+        messages.retain(|sprite| !sprite.is_over(now_ms));
+        customers.retain(|sprite| !sprite.is_over(now_ms) && now_ms < self.loop_end_ms.get());
+        // The style sheet hides the picture's still marks by this attribute.
+        canvas.toggle_attribute_with_force("data-flowing", !customers.is_empty()).ok();
+        context.clear_rect(0.0, 0.0, f64::from(canvas.width()), f64::from(canvas.height()));
+        if messages.is_empty() && customers.is_empty() {
             return;
         }
-        let mut colour = self.colour.borrow_mut();
-        context.set_fill_style_str(
-            colour.get_or_insert_with(|| colour_of(canvas).unwrap_or_default()),
-        );
-        let scale = window().device_pixel_ratio().clamp(1.0, 3.0);
-        for (place, opacity) in sprites.iter().filter_map(|sprite| sprite.at(now_ms)) {
-            context.set_global_alpha(opacity);
-            context.begin_path();
-            // It fails only for a negative radius.
-            context.arc(place.x * scale, place.y * scale, 3.0 * scale, 0.0, TAU).ok();
-            context.fill();
+        let mut colours = self.colours.borrow_mut();
+        if now_ms >= self.colours_expire_ms.get() {
+            colours.clear();
+            self.colours_expire_ms.set(now_ms + COLOURS_MS);
         }
-        drop(sprites);
+        let scale = window().device_pixel_ratio().clamp(1.0, 3.0);
+        context.save();
+        context.scale(scale, scale).ok();
+        context.set_line_cap("round");
+        context.set_line_width(2.6);
+        let mut current = "";
+        for sprite in messages.iter().chain(customers.iter()) {
+            let Some((place, opacity)) = sprite.at(now_ms) else { continue };
+            let token = colour_token(sprite.kind);
+            if std::mem::replace(&mut current, token) != token {
+                let colour = colours
+                    .entry(token)
+                    .or_insert_with(|| colour_of(canvas, token).unwrap_or_default());
+                context.set_fill_style_str(colour);
+                context.set_stroke_style_str(colour);
+            }
+            context.set_global_alpha(opacity);
+            paint_mark(&context, sprite.kind, place);
+        }
+        context.restore();
         self.request_frame();
     }
 }
 
-fn clear(context: &CanvasRenderingContext2d, canvas: &HtmlCanvasElement) {
-    context.clear_rect(0.0, 0.0, f64::from(canvas.width()), f64::from(canvas.height()));
+/// Paints a disc, a ring for an unconfirmed order, or a cross for a refusal.
+fn paint_mark(context: &CanvasRenderingContext2d, kind: SpriteKind, Point { x, y }: Point) {
+    let (outcome, radius) = match kind {
+        SpriteKind::Message { .. } => (Outcome::Sold, 3.0),
+        SpriteKind::Customer { outcome, radius, .. } => (outcome, radius),
+    };
+    context.begin_path();
+    if outcome == Outcome::TurnedAway {
+        for rise in [radius, -radius] {
+            context.move_to(x - radius, y - rise);
+            context.line_to(x + radius, y + rise);
+        }
+    } else {
+        // It fails only for a negative radius.
+        context.arc(x, y, radius, 0.0, TAU).ok();
+    }
+    if outcome == Outcome::Sold { context.fill() } else { context.stroke() }
 }
 
-fn colour_of(canvas: &HtmlCanvasElement) -> Option<String> {
-    window().get_computed_style(canvas).ok()??.get_property_value("color").ok()
+/// The custom property of `tokens.css` that has a sprite's colour.
+fn colour_token(kind: SpriteKind) -> &'static str {
+    const SHARDS: [&str; 6] =
+        ["--shard-a", "--shard-b", "--shard-c", "--shard-d", "--shard-e", "--shard-f"];
+    match kind {
+        SpriteKind::Customer { outcome: Outcome::TurnedAway, .. } => "--fail",
+        SpriteKind::Customer { outcome: Outcome::Unconfirmed, .. } => "--pfail",
+        SpriteKind::Customer { hue: Some(hue), .. } => SHARDS[usize::from(hue) % SHARDS.len()],
+        _ => "--line",
+    }
+}
+
+fn colour_of(canvas: &HtmlCanvasElement, token: &str) -> Option<String> {
+    let value = window().get_computed_style(canvas).ok()??.get_property_value(token).ok()?;
+    Some(value.trim().to_owned())
 }
 
 #[derive(Properties, PartialEq)]

@@ -94,15 +94,14 @@ impl Drag {
         }
         let machine = |port: u16| shown.scene.location(port)?.machine.clone();
         let column = |area: Rect| Rect { top: 0.0, bottom: layout.size.height, ..area };
-        let below = layout
-            .spots
-            .iter()
-            .filter(|(_, spot)| column(spot.area).grown(layout.gutter / 2.0).contains(self.at));
+        let cards = layout.spots.iter().map(|(&port, spot)| (machine(port), spot.area));
+        let empty = layout.vacancies.iter().map(|(name, area)| (Some(name.clone()), *area));
+        let below = (cards.chain(empty))
+            .filter(|&(_, area)| column(area).grown(layout.gutter / 2.0).contains(self.at));
         let distance = |area: Rect| area.centre().distance(self.at);
-        let nearest =
-            below.min_by(|one, other| distance(one.1.area).total_cmp(&distance(other.1.area)));
+        let nearest = below.min_by(|one, other| distance(one.1).total_cmp(&distance(other.1)));
         let new = || Activity::of(shown).is_sandbox().then(|| Nodes(shown).new_machine());
-        let found = nearest.and_then(|(&port, _)| machine(port)).or_else(new);
+        let found = nearest.and_then(|(machine, _)| machine).or_else(new);
         found.filter(|found| Some(found) != machine(self.node).as_ref())
     }
 

@@ -1,45 +1,77 @@
-//! Background traffic as moving dots: heartbeats, replication, and the commands of a workload.
+//! Moving marks: background messages, and the customers of the shop.
 //!
 //! A message takes a fraction of a millisecond, so each is stretched until it can be seen.
+
+use std::rc::Rc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::view::Flight;
 use hashslot_core::view::scene::Party;
-use hashslot_stage::Picture;
 use hashslot_stage::geometry::{Point, Route};
+use hashslot_stage::{Lane, Picture};
+use hashslot_view::shop::{Outcome, Visit};
 
 use crate::lab::ViewState;
 
-/// The shortest time that a dot travels.
-const TRAVEL_MS: f64 = 350.0;
-pub const SPRITES_MAX: usize = 300;
+const MESSAGE_MS: f64 = 350.0;
+const CUSTOMER_MS: f64 = 800.0;
+/// The time in which a customer who was turned away bounces off the bar.
+const BOUNCE_MS: f64 = 300.0;
+/// How long the latest requests repeat while the clock waits. Longer motion would need a control
+/// that stops it (WCAG 2.2.2).
+pub const LOOP_MS: f64 = 4_800.0;
+pub const MESSAGES_MAX: usize = 300;
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sprite {
-    route: Route,
-    start_ms: f64,
+    route: Rc<Route>,
+    pub start_ms: f64,
+    pub kind: SpriteKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum SpriteKind {
     /// A lost message fades out half way.
-    is_lost: bool,
+    Message { is_lost: bool },
+    /// `side`, from -1 to 1, places the customer within the `spread` of its lane.
+    Customer { outcome: Outcome, hue: Option<u16>, radius: f64, side: f64, spread: f64 },
 }
 
 impl Sprite {
-    /// The sprite's position and opacity; `None` before it starts and after it has arrived.
+    /// The sprite's position and opacity; `None` before it starts and after it has ended.
     pub fn at(&self, now_ms: f64) -> Option<(Point, f64)> {
-        let part = (now_ms - self.start_ms) / TRAVEL_MS;
-        (0.0..1.0).contains(&part).then(|| match self.is_lost {
-            true => (self.route.at(part / 2.0), 1.0 - part),
-            false => (self.route.at(part), 1.0),
+        let age = now_ms - self.start_ms;
+        (age >= 0.0 && !self.is_over(now_ms)).then(|| match self.kind {
+            SpriteKind::Message { is_lost: false } => (self.route.at(age / MESSAGE_MS), 1.0),
+            SpriteKind::Message { is_lost: true } => {
+                (self.route.at(age / MESSAGE_MS / 2.0), 1.0 - age / MESSAGE_MS)
+            }
+            SpriteKind::Customer { radius, side, spread, .. } => {
+                let (part, bounce) = (age / CUSTOMER_MS, (age - CUSTOMER_MS).max(0.0) / BOUNCE_MS);
+                let x = side * spread + (side + side.signum()) * 5.0 * radius * bounce;
+                let y = radius * (1.0 - 2.0 * part.min(1.0) - 4.0 * bounce * (2.0 - bounce));
+                (self.route.at(part).plus(x, y), (part * 10.0).min(1.0 - bounce))
+            }
         })
     }
 
     pub fn is_over(&self, now_ms: f64) -> bool {
-        now_ms >= self.start_ms + TRAVEL_MS
+        let life_ms = match self.kind {
+            SpriteKind::Message { .. } => MESSAGE_MS,
+            SpriteKind::Customer { outcome: Outcome::TurnedAway, .. } => CUSTOMER_MS + BOUNCE_MS,
+            SpriteKind::Customer { .. } => CUSTOMER_MS,
+        };
+        now_ms >= self.start_ms + life_ms
+    }
+
+    pub fn is_in(&self, lane: &Lane) -> bool {
+        *self.route == lane.route
     }
 }
 
-/// Creates the sprites for the interval just shown, with start times spread over the next
-/// `length_ms`.
-pub fn sprites(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
+/// Creates the sprites of the messages in the interval just shown, with start times spread over
+/// the next `length_ms`.
+pub fn messages(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64) -> Vec<Sprite> {
     let passed = shown.passed.unwrap_or(SimDuration::ZERO).micros().max(1);
     let begin = shown.elapsed.micros().saturating_sub(passed);
     let sprite = |flight: &Flight| {
@@ -50,25 +82,60 @@ pub fn sprites(shown: &ViewState, picture: &Picture, now_ms: f64, length_ms: f64
         viewer.is_none_or(|viewer| viewer == from || viewer == to).then_some(())?;
         let part = flight.left.micros().saturating_sub(begin) as f64 / passed as f64;
         Some(Sprite {
-            route: picture.route(&from, &to)?,
+            route: Rc::new(picture.route(&from, &to)?),
             start_ms: now_ms + part.min(1.0) * length_ms,
-            is_lost: flight.arrived.is_none(),
+            kind: SpriteKind::Message { is_lost: flight.arrived.is_none() },
         })
     };
-    shown.flights.iter().filter_map(sprite).take(SPRITES_MAX).collect()
+    shown.flights.iter().filter_map(sprite).take(MESSAGES_MAX).collect()
+}
+
+/// Creates the sprites of a lane's requests, which cover `window`. They repeat at their real pace,
+/// from before `now_ms` until the loop ends. Those of the last `lead_ms` are the next to start.
+pub fn customers(lane: &Lane, window: SimDuration, now_ms: f64, lead_ms: f64) -> Vec<Sprite> {
+    let (route, period_ms) = (Rc::new(lane.route.clone()), window.millis().max(1) as f64);
+    let sprite = |visit: &Visit, round: i32| Sprite {
+        route: route.clone(),
+        start_ms: now_ms + lead_ms + f64::from(round) * period_ms - visit.age.millis() as f64,
+        kind: SpriteKind::Customer {
+            outcome: visit.outcome,
+            hue: lane.hue,
+            radius: lane.radius,
+            side: (visit.age.micros() % 21) as f64 / 10.0 - 1.0,
+            spread: lane.spread(),
+        },
+    };
+    let rounds = -1..=(LOOP_MS / period_ms).ceil() as i32;
+    rounds.flat_map(|round| lane.visits.iter().map(move |visit| sprite(visit, round))).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn sprite(kind: SpriteKind) -> Sprite {
+        let route = Route::from(Point::new(0.0, 0.0)).descend(Point::new(0.0, 100.0));
+        Sprite { route: Rc::new(route), start_ms: 0.0, kind }
+    }
+
     #[test]
     fn a_lost_message_fades_out_half_way() {
-        let route = Route::from(Point::new(0.0, 0.0)).descend(Point::new(0.0, 100.0));
-        let lost = Sprite { route, start_ms: 0.0, is_lost: true };
-        let (place, opacity) = lost.at(TRAVEL_MS - 1.0).unwrap();
+        let [lost, delivered] =
+            [true, false].map(|is_lost| sprite(SpriteKind::Message { is_lost }));
+        let (place, opacity) = lost.at(MESSAGE_MS - 1.0).unwrap();
         assert!(place.y < 50.0 && opacity < 0.1);
-        assert!(lost.at(TRAVEL_MS).is_none() && lost.is_over(TRAVEL_MS));
-        assert!(Sprite { is_lost: false, ..lost }.at(TRAVEL_MS - 1.0).unwrap().0.y > 95.0);
+        assert!(lost.at(MESSAGE_MS).is_none() && lost.is_over(MESSAGE_MS));
+        assert!(delivered.at(MESSAGE_MS - 1.0).unwrap().0.y > 95.0);
+    }
+
+    #[test]
+    fn only_a_refused_customer_bounces_off_the_bar() {
+        let [sold, refused] = [Outcome::Sold, Outcome::TurnedAway].map(|outcome| {
+            let kind =
+                SpriteKind::Customer { outcome, hue: None, radius: 5.0, side: 1.0, spread: 0.0 };
+            sprite(kind).at(CUSTOMER_MS + BOUNCE_MS / 2.0)
+        });
+        let (place, _) = refused.unwrap();
+        assert!(sold.is_none() && place.x > 10.0 && place.y < 90.0);
     }
 }

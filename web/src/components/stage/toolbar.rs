@@ -130,6 +130,7 @@ fn layer_label(layer: Layer) -> String {
         Layer::Machines => t!("Machines"),
         Layer::Requests => t!("Requests"),
         Layer::Placement => t!("Placement"),
+        Layer::Shop => t!("Shop"),
     }
 }
 

@@ -1,0 +1,44 @@
+//! How far the cluster has come in noticing a silent node, as a level shows it.
+
+use std::collections::BTreeSet;
+
+use hashslot_base::SimDuration;
+use hashslot_node::Opinion;
+use hashslot_view::{NodeOnStage, ProcessStatus};
+
+use crate::Sources;
+
+/// A stage of failure detection.
+#[derive(Clone, Copy)]
+pub enum Detection {
+    /// The others have `waited` for an answer, and nobody suspects the node yet.
+    Silent { waited: SimDuration, timeout: SimDuration },
+    /// Of all `masters` with slots, `agree` have flagged it. It has FAIL if `is_failed`.
+    Flagged { agree: usize, masters: usize, is_failed: bool },
+}
+
+impl Detection {
+    /// `None` if the node runs and reaches most others, or if nobody has missed it yet.
+    pub fn of(sources: &Sources, node: &NodeOnStage) -> Option<Detection> {
+        let stage = sources.stage;
+        let cuts = stage.faults.iter().filter(|fault| fault.is_cut && fault.from == node.port);
+        if node.truth == ProcessStatus::Running && 2 * cuts.count() < stage.nodes.len() {
+            return None;
+        }
+        let voters: BTreeSet<u16> = stage.ring.iter().filter_map(|arc| arc.owner).collect();
+        let count = |flag: Opinion| {
+            let views = node.opinions.iter().filter(|view| voters.contains(&view.by));
+            views.filter(|view| view.opinion == flag).count()
+        };
+        let (masters, is_failed) = (voters.len(), count(Opinion::Fail) > 0);
+        if let agree @ 1.. = count(Opinion::Pfail) + count(Opinion::Fail) {
+            return Some(Detection::Flagged { agree, masters, is_failed });
+        }
+        let waits = sources.scene.nodes.iter().filter_map(|observer| {
+            let (_, waited) = observer.opinions.awaits.filter(|(port, _)| *port == node.port)?;
+            Some((waited, SimDuration::from_millis(observer.opinions.timeout_ms)))
+        });
+        let (waited, timeout) = waits.max()?;
+        Some(Detection::Silent { waited: waited.min(timeout), timeout })
+    }
+}

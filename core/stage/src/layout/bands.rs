@@ -1,0 +1,172 @@
+//! Divides the height of the stage into bands: shop, clients, lane, bar, nodes and caption.
+
+use super::plan::LayoutOptions;
+use super::{LayoutPlan, Metrics, NARROW, zones};
+use crate::geometry::{Rect, Size};
+
+/// The height reserved for the panel that says which machine or zone failures the cluster survives.
+const SURVIVAL_HEIGHT: f64 = 104.0;
+const WIDTH_MAX: f64 = 1_240.0;
+/// The width of a client's card beside the shop, and the least width of both together.
+const BESIDE_SHOP: (f64, f64) = (260.0, 840.0);
+/// A lower stage has no caption and, unless it shows a level, no shop.
+const EXTRAS_HEIGHT_MIN: f64 = 300.0;
+
+/// The horizontal strips of the stage; see [`Layout`](super::Layout).
+pub(super) struct Bands {
+    pub metrics: Metrics,
+    pub shop: Option<Rect>,
+    pub clients: Rect,
+    /// The y coordinate of the top of the container network.
+    pub wall: f64,
+    pub inner_clients: Rect,
+    pub bar: Rect,
+    /// The area of all nodes.
+    pub nodes: Rect,
+    /// The vertical distance between two cards.
+    pub gap: f64,
+    pub caption: Option<Rect>,
+}
+
+/// The inputs from which each distance is chosen.
+struct Space {
+    options: LayoutOptions,
+    is_narrow: bool,
+    /// The height above the survival panel.
+    height: f64,
+    /// The number of cards in the longest column.
+    depth: usize,
+}
+
+impl Bands {
+    /// `slack` is height that the cards do not need. It lengthens the lane and centres the picture.
+    pub fn of(plan: &LayoutPlan, size: Size, slack: f64) -> Bands {
+        let (mut options, is_narrow) = (plan.options, size.width < NARROW);
+        let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
+        options.has_shop &= options.is_level || height >= EXTRAS_HEIGHT_MIN;
+        let space = Space { options, is_narrow, height, depth: plan.columns.depth() };
+        let metrics = space.metrics(size.width / plan.columns.0.len().max(1) as f64);
+        let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
+        let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
+        let (left, right) = (margin, size.width - margin);
+        let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
+
+        let has_lane = options.has_shop || options.has_clients;
+        let longer = if has_lane { (slack * 0.6).min(80.0).floor() } else { 0.0 };
+        let top = match (is_narrow, options.is_level) {
+            (true, _) => 6.0,
+            (false, true) => space.eased(10.0, 22.0),
+            (false, false) => space.eased(40.0, 48.0),
+        };
+        let (shop, clients) =
+            space.head(band(top + ((slack - longer) / 2.0).floor(), 0.0), metrics);
+        let head_bottom = shop.map_or(clients, |shop| shop.union(clients)).bottom;
+        let wall = head_bottom + space.eased(if is_narrow { 44.0 } else { 62.0 }, 124.0);
+        let inner_clients = band(wall + space.eased(16.0, 28.0), metrics.header);
+        let above = if options.has_network { inner_clients.bottom } else { head_bottom };
+        let bar_height = if options.has_bar { metrics.font + 9.0 } else { 0.0 };
+        let bar = band(above + space.lane() + longer, bar_height);
+        let caption_height = if is_narrow { 34.0 } else { space.eased(40.0, 48.0) };
+        let caption = (options.is_level && height >= EXTRAS_HEIGHT_MIN)
+            .then(|| band(height - caption_height, caption_height));
+        let bottom = caption.map_or(height - 8.0, |caption| caption.top - 4.0);
+        let nodes = space.nodes(Rect { left, right, top: bar.bottom, bottom }, metrics);
+        Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap: space.gap(), caption }
+    }
+}
+
+impl Space {
+    /// Interpolates between a distance on a crowded stage and one on a spacious stage.
+    fn eased(&self, least: f64, most: f64) -> f64 {
+        let taken = 150.0 * self.depth as f64 + if self.options.has_shop { 180.0 } else { 120.0 };
+        (least + (most - least) * ((self.height - taken) / 380.0).clamp(0.0, 1.0)).round()
+    }
+
+    fn metrics(&self, column_width: f64) -> Metrics {
+        let Space { options, is_narrow, height, depth } = *self;
+        let is_spacious = |width: f64, head: f64, card: f64| {
+            options.is_level && column_width >= width && height >= head + card * depth as f64
+        };
+        match height {
+            _ if is_narrow && is_spacious(120.0, 200.0, 100.0) => Metrics::TOUCH,
+            _ if is_narrow || height < 380.0 => Metrics::SMALL,
+            _ if is_spacious(300.0, 340.0, 180.0) => Metrics::HUGE,
+            _ if is_spacious(200.0, 320.0, 140.0) => Metrics::LARGE,
+            _ if height < 600.0 || depth > 2 => Metrics::MEDIUM,
+            _ => Metrics::LARGE,
+        }
+    }
+
+    /// The areas of the shop and of the clients, which begin at the line `top`.
+    fn head(&self, mut top: Rect, metrics: Metrics) -> (Option<Rect>, Rect) {
+        let options = self.options;
+        if self.is_narrow && !options.is_level {
+            // Leave space for the layers button in the corner.
+            top.right -= 40.0;
+        }
+        let whole_height = self.height + if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
+        let is_tall = whole_height > 420.0 && !options.has_network;
+        let rows = if options.has_client_rows { 1 + usize::from(is_tall) } else { 0 };
+        let band = |height: f64| Rect { bottom: top.top + height, ..top };
+        let clients = band(if options.has_clients { metrics.height(rows) } else { 0.0 });
+        if !options.has_shop {
+            return (None, clients);
+        }
+        let is_beside = options.has_clients
+            && options.has_one_client
+            && !options.has_network
+            && top.width() >= BESIDE_SHOP.1;
+        let is_stacked = options.has_clients && !is_beside;
+        let shop = band(match self.is_narrow {
+            _ if self.height < 340.0 => 58.0,
+            true if is_stacked => 58.0,
+            true => self.eased(76.0, 120.0),
+            false if is_stacked => self.eased(58.0, 90.0),
+            false => self.eased(84.0, 134.0),
+        });
+        if is_beside {
+            let left = top.right - BESIDE_SHOP.0;
+            return (Some(Rect { right: left - 14.0, ..shop }), Rect { left, ..clients });
+        }
+        (Some(shop), clients.moved(0.0, shop.height() + if is_stacked { 6.0 } else { 0.0 }))
+    }
+
+    /// The height of the lane in which requests travel.
+    fn lane(&self) -> f64 {
+        let Space { options, is_narrow, .. } = *self;
+        match (options.has_clients, options.has_bar) {
+            _ if options.has_network => self.eased(if is_narrow { 22.0 } else { 32.0 }, 56.0),
+            (true, true) => self.eased(58.0, if options.has_shop { 124.0 } else { 140.0 }),
+            (true, false) => self.eased(44.0, 90.0),
+            (false, _) if options.has_shop => {
+                let least = (self.height - 50.0 * self.depth as f64) / 7.0;
+                self.eased(least.clamp(22.0, 64.0), 130.0)
+            }
+            (false, _) => self.eased(if is_narrow { 42.0 } else { 24.0 }, 44.0),
+        }
+    }
+
+    /// The area of the nodes, within the `rest` of the stage below the bar.
+    fn nodes(&self, rest: Rect, metrics: Metrics) -> Rect {
+        if self.options.has_zones {
+            let (above, inset) =
+                if self.is_narrow { (12.0, 3.0) } else { (self.eased(24.0, 52.0), 12.0) };
+            return Rect { top: rest.top + above + zones::TITLE_HEIGHT, ..rest.grown(-inset) };
+        }
+        if self.options.has_network {
+            let inner = rest.grown(if self.is_narrow { -8.0 } else { -34.0 });
+            let bottom = rest.bottom - metrics.network_title_height();
+            return Rect { top: rest.top + 10.0, bottom, ..inner };
+        }
+        Rect { top: rest.top + self.eased(if self.is_narrow { 12.0 } else { 26.0 }, 48.0), ..rest }
+    }
+
+    fn gap(&self) -> f64 {
+        let Space { options, is_narrow, .. } = *self;
+        match options.has_zones {
+            true => self.eased(6.0, 24.0),
+            false if options.has_network => self.eased(if is_narrow { 12.0 } else { 24.0 }, 40.0),
+            false => self.eased(if is_narrow { 16.0 } else { 28.0 }, 64.0),
+        }
+    }
+}

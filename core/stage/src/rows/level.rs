@@ -1,0 +1,91 @@
+//! The rows that every card of a level has: a failover in plain words, without flags or epochs.
+
+use hashslot_base::Layer;
+use hashslot_message::{message, plural};
+use hashslot_view::scene::{Candidacy, NodeScene, Vote};
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
+
+use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim};
+use crate::failure::Detection;
+use crate::{Sources, duration};
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    let mut rows = Vec::new();
+    if !sources.layers.has(Layer::Opinions) {
+        rows.extend(Detection::of(sources, node).map(|found| detection(sources, node, found)));
+        rows.extend(scene.opinions.candidacy.into_iter().flat_map(candidacy));
+        if let Some(Vote::Granted { to, .. }) = scene.opinions.vote {
+            let row = Row::pair(3, message!("voted for"), node_name(to));
+            rows.push(row.or(message!("voted")).toned(Tone::Good));
+        }
+    }
+    if node.truth == ProcessStatus::Gone {
+        return rows;
+    }
+    if scene.replicas_min > 0 {
+        let count = scene.replicas_min;
+        let rank = if node.role == RoleOnStage::Master { 8 } else { 18 };
+        let long = plural!(count, "writes need {count} replica", "writes need {count} replicas");
+        let short = plural!(count, "needs {count} replica", "needs {count} replicas");
+        rows.push(Row::plain(rank, long).or(short));
+    }
+    rows.extend(scene.missing_key.as_ref().map(|key| {
+        Row::new(Kind::Key("absent"), 2, verbatim(key), Some(verbatim("(nil)"))).toned(Tone::Bad)
+    }));
+    if sources.layers.has(Layer::Keys) && scene.keys.count == 0 && scene.keys.chips.is_empty() {
+        rows.push(Row::plain(20, message!("no keys")));
+    }
+    rows
+}
+
+fn detection(sources: &Sources, node: &NodeOnStage, detection: Detection) -> Row {
+    let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
+    match detection {
+        Detection::Silent { waited, timeout } => {
+            let times = match sources.is_narrow() {
+                true => time(waited),
+                false => part_of(duration(waited), duration(timeout)),
+            };
+            let parts = (waited.millis(), timeout.millis());
+            Row::gauge(0, message!("silent for"), times, parts)
+                .or(message!("silent"))
+                .toned(Tone::Warn)
+        }
+        Detection::Flagged { is_failed: true, .. } if !owns_slots => {
+            Row::tag(6, Tone::Plain, message!("marked as failed"))
+                .or(message!(context "a node": "failed"))
+        }
+        Detection::Flagged { agree, masters, is_failed } => {
+            let long = plural!(
+                agree,
+                "{count} of {masters} masters says: failed",
+                "{count} of {masters} masters say: failed",
+                masters
+            );
+            Row::tag(0, if is_failed { Tone::Bad } else { Tone::Warn }, long).or(message!(
+                "failed: {agree} of {masters}",
+                agree,
+                masters
+            ))
+        }
+    }
+}
+
+fn candidacy(candidacy: Candidacy) -> Vec<Row> {
+    vec![match candidacy {
+        Candidacy::Waiting { left, .. } => {
+            let row = Row::pair(1, message!("asks for votes in"), time(left));
+            row.or(message!("vote in")).toned(Tone::Own)
+        }
+        Candidacy::Asking { votes, needed: needed @ 1.., .. }
+        | Candidacy::Won { votes, needed, .. } => {
+            let votes = votes.min(needed);
+            let long =
+                plural!(needed, "{votes} of {count} vote", "{votes} of {count} votes", votes);
+            Row::new(Kind::Votes(votes as u32, needed as u32), 1, long, None)
+                .or(message!("votes"))
+                .toned(Tone::Good)
+        }
+        _ => return opinions::candidacy(candidacy),
+    }]
+}
