@@ -21,9 +21,8 @@ use crate::playback::Control;
 const COMMAND_MS: u32 = 600;
 const EVENT_MS: u32 = 900;
 const DECISION_MS: u32 = 1_500;
-/// The display time of an event in a level, and of a frame of a reshard, in ms.
+/// The display time of an event in a level, in ms.
 const LEVEL_EVENT_MS: u32 = 1_150;
-const FRAME_MS: u32 = 100;
 /// The update interval of constant-speed playback, in ms.
 const TICK_MS: u32 = 100;
 
@@ -100,8 +99,8 @@ fn dwell_ms(shown: &ViewState) -> u32 {
     let position = shown.now.as_ref().map(|entry| entry.position);
     let kind = shown.scene.messages.last().map(|message| message.kind);
     if let Activity::Level(level) = Activity::of(shown) {
-        if level.moved_keys.is_some() {
-            return FRAME_MS;
+        if let Some(frame_ms) = level.frame_ms {
+            return frame_ms;
         }
         if kind != Some(MessageKind::Command) {
             return LEVEL_EVENT_MS;

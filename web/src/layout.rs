@@ -21,7 +21,7 @@ use crate::course::Entry;
 use crate::doctor::{Aliases, DoctorColumn, ShareDiagnosis};
 use crate::editor;
 use crate::incident::{IncidentColumn, KnownNodes};
-use crate::level::LevelColumn;
+use crate::level::{Finale, LevelColumn, stars};
 use crate::locale::t;
 use crate::model::{Activity, Model, PageMode, Sheet, UiError};
 use crate::sandbox::{FormSheet, SandboxColumn};
@@ -74,8 +74,9 @@ impl Layout<'_> {
                 <Header mode={model.mode.clone()} course={self.course.clone()}
                     lesson={model.lesson.clone().filter(|_| model.mode.is_learning())}
                     open={here.key.clone()} arrival={here.arrival.clone()}
-                    block={model.revealed().map(|revealed| revealed.state.block)}
+                    block={displayed_block(model)}
                     engine={model.engine.clone()} worlds={self.worlds.clone()}
+                    stars={stars::earned(model)}
                     elapsed={model.shown.as_ref().map(|shown| shown.elapsed)} />
                 if let PageMode::Editor { editor, .. } = &model.mode {
                     { editor::view(editor, model) }
@@ -87,7 +88,7 @@ impl Layout<'_> {
                     ringed={model.panels.ringed.clone()} />
                 <StatusLine shown={model.shown.clone()} aliases={self.aliases.clone()}
                     note={model.note.clone()} trouble={status_error(model)}
-                    is_busy={model.is_busy} forming={model.forming.clone()} />
+                    is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion} />
                 if !model.is_level() {
                     <Timeline shown={model.shown.clone()} motion={model.motion}
                         far_end={model.connection} />
@@ -176,12 +177,19 @@ impl Layout<'_> {
                 if let Some(shown) = model.shown.clone() { <FormSheet {form} {shown} /> }
             },
             Sheet::Course => html! { <Course lessons={here.lessons.clone()} /> },
+            Sheet::Finale => html! { <Finale course={self.course.clone()} /> },
             Sheet::HandIn => html! { <HandInSheet lessons={here.lessons.clone()} /> },
             Sheet::Keys => html! { <Keys shown={model.shown.clone()} pace={model.pace} /> },
             // `ClassRoot` renders these.
             Sheet::Class(_) => Html::default(),
         }
     }
+}
+
+/// The current block. In a level, it advances when the stage has shown the last action.
+fn displayed_block(model: &Model) -> Option<usize> {
+    let level = model.shown.as_ref().and_then(|shown| shown.level.as_ref());
+    level.map(|level| level.block).or_else(|| Some(model.revealed()?.state.block))
 }
 
 /// The error to show in the status line, if any. A lesson that failed to open is reported in the

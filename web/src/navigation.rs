@@ -19,6 +19,7 @@ use crate::lab::{
     LINK_LEAD, Lesson, LessonState, RequestKind, ResponseKind, RunnerRequest, ViewState,
 };
 use crate::lab_client::{LabClient, Navigation};
+use crate::level::stars;
 use crate::locale::t;
 use crate::model::{Action, Activity, Arrival, Model, Playback};
 use crate::reveal::is_setup;
@@ -260,14 +261,19 @@ pub fn start_again(arrival: &Arrival, client: &LabClient) {
 #[hook]
 pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
     score::use_score(model);
+    stars::use_best(model);
     let client = client.clone();
     let arrival = model.arrival.clone();
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone()).unwrap_or_default();
     let version = model.shown.as_ref().map(|shown| {
         let lesson = &shown.lesson;
-        let position = (lesson.block, lesson.ask.clone(), lesson.done.len());
+        let level = shown.level.as_ref();
+        let chosen = level.and_then(|level| Some(level.challenge.as_ref()?.chosen.clone()));
+        let position = (lesson.block, lesson.ask.clone(), lesson.done.len(), chosen);
         let incident = shown.incident.as_ref();
         let is_done = incident.map_or(lesson.ask == RunnerRequest::Done, |state| state.is_solved());
+        // The header shows stored wins, and must not give the end of a day away.
+        let is_done = is_done && level.is_none_or(|level| !level.is_day);
         let setup = model.lesson.as_deref();
         (
             is_done,
@@ -328,6 +334,7 @@ fn saved_times(model: &Model, shown: &ViewState) -> [u64; 2] {
 pub fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
     match Activity::of(shown) {
         Activity::Incident(incident) => incident::is_begun(incident),
+        Activity::Level(level) if level.challenge.is_some() => true,
         Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => {
             lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson))
                 || shown.lanes.len() > 1

@@ -17,6 +17,8 @@ const LAST: &str = "last";
 const SANDBOX: &str = "sandbox";
 const THEME: &str = "theme";
 const LESSON: &str = "lesson ";
+/// The key prefix of the most stars that the user has got in a level.
+const STARS: &str = "stars ";
 /// The storage key for the space-separated list of lessons that a learning platform reports as
 /// finished.
 const FINISHED: &str = "finished";
@@ -152,6 +154,16 @@ pub fn is_finished_on_platform(lesson: &str) -> bool {
     get(FINISHED).is_some_and(|keys| keys.split(' ').any(|key| key == lesson))
 }
 
+/// The most stars that the user has got in a level.
+pub fn stars(level: &str) -> u8 {
+    get(&format!("{STARS}{level}")).and_then(|text| text.parse().ok()).unwrap_or(0)
+}
+
+/// Stores the stars of a level, unless the user had more.
+pub fn save_stars(level: &str, count: u8) {
+    set(&format!("{STARS}{level}"), &count.max(stars(level)).to_string());
+}
+
 /// The stored sandbox, as a link.
 pub fn sandbox() -> Option<String> {
     get(SANDBOX)
@@ -169,7 +181,8 @@ pub fn last_lesson() -> Option<String> {
 
 /// Deletes the progress of these lessons, and returns the deleted entries for [`restore`].
 pub fn clear_progress<'a>(lessons: impl Iterator<Item = &'a str>) -> Vec<(String, String)> {
-    let keys = lessons.map(key_of).chain([LAST.to_owned()]);
+    let keys = lessons.flat_map(|lesson| [key_of(lesson), format!("{STARS}{lesson}")]);
+    let keys = keys.chain([LAST.to_owned()]);
     let known: Vec<_> = keys.filter_map(|key| get(&key).map(|value| (key, value))).collect();
     known.iter().for_each(|(key, _)| remove(key));
     known

@@ -5,6 +5,7 @@ import "./search.js?BUILD_OF_THE_SITE";
 import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
 
 const STATES = { done: t("\u2713 done"), begun: t("started") };
+const STARS = 3;
 const FRAME_MS = 1600;
 const isBuiltIn = document.body.dataset.course === "built-in";
 const items = [...document.querySelectorAll(".course-lessons > li")];
@@ -88,6 +89,38 @@ function summary() {
   return second ? t("{first}, {second}", { first, second }) : first;
 }
 
+// The stars of each level in a link that somebody has shared: `#stars=3320...`.
+function sharedStars() {
+  const digits = location.hash.match(/^#stars=([0-3]+)$/)?.[1];
+  return digits && levels.map((_, at) => Number(digits[at] ?? 0));
+}
+
+const ownStars = (level) => Number(read(`stars ${level.dataset.key}`)?.match(/^[0-3]$/) ?? 0);
+
+// Shows the user's stars beside the levels, or those of a shared link. These are never stored.
+function showStars() {
+  document.querySelectorAll(".star-row, #shared-stars").forEach((old) => old.remove());
+  const shared = sharedStars();
+  const counts = shared ?? levels.map(ownStars);
+  counts.forEach((stars, at) => {
+    if (!stars && !shared) return;
+    const row = document.createElement("span");
+    row.className = "star-row";
+    row.setAttribute("role", "img");
+    row.setAttribute("aria-label", t("{stars} of {total} stars", { stars, total: STARS }));
+    row.textContent = "\u2605".repeat(stars).padEnd(STARS, "\u2606");
+    levels[at].querySelector(".course-time").prepend(row);
+  });
+  if (!shared?.length) return;
+  const note = document.createElement("p");
+  note.id = "shared-stars";
+  note.textContent = t("Somebody shared this result: {stars} of {total} stars.", {
+    stars: counts.reduce((sum, stars) => sum + stars),
+    total: STARS * counts.length,
+  });
+  document.querySelector("#levels h2").after(note);
+}
+
 function showProgress() {
   applyTheme();
   const others = otherLessons();
@@ -96,6 +129,7 @@ function showProgress() {
     row.dataset.state = state ?? "";
     row.querySelector(".course-state").textContent = STATES[state] ?? "";
   }
+  showStars();
   const nextLevel = levels.find(isOpen);
   for (const level of levels) level.classList.toggle("course-next", level === nextLevel);
   document.querySelector("#progress").textContent = summary();
@@ -152,6 +186,7 @@ async function showPictures() {
 migrate((last) => isBuiltIn || itemOf(last.key) || items.some((item) => isVariant(last, item)));
 // Navigating back restores this page from the back/forward cache, with outdated progress.
 addEventListener("pageshow", showProgress);
+addEventListener("hashchange", showStars);
 showProgress();
 if (isBuiltIn) showPictures();
 

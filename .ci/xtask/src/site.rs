@@ -37,6 +37,7 @@ const LAB_STYLES: &[&str] = &[
     "sheet",
     "sandbox",
     "level",
+    "challenge",
     "doctor",
     "incident",
     "editor",

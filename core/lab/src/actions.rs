@@ -7,6 +7,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::incident::IncidentRequest;
+use hashslot_lesson::level::ChallengeRequest;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
@@ -67,9 +68,9 @@ pub struct ActionLog(Vec<Action>);
 /// The maximum number of actions in a link. It is more than a user performs, and bounds the replay
 /// time.
 const ACTIONS_MAX: usize = 5_000;
-/// The weight of an incident request towards `ACTIONS_MAX`. Such a request is slow to replay, since
-/// it may simulate copies of the run.
-const INCIDENT_WEIGHT: usize = 40;
+/// The weight towards `ACTIONS_MAX` of a request that is slow to replay: a challenge's day, or an
+/// incident request, which may simulate copies of the run.
+const SLOW_WEIGHT: usize = 40;
 
 impl ActionLog {
     /// Records `request`, unless it is a query. `past` is the displayed time, or `None` if the end
@@ -131,7 +132,8 @@ impl ActionLog {
         let times = |action: &Action| match action {
             Action::Continue(times) => *times as usize,
             Action::Try(_, lines) => 2 * lines.len(),
-            Action::Incident(_) => INCIDENT_WEIGHT,
+            Action::Incident(_)
+            | Action::Level(LevelRequest::Challenge(ChallengeRequest::Finish)) => SLOW_WEIGHT,
             Action::Level(LevelRequest::Act(lines)) => 2 * lines.len().max(1),
             _ => 2,
         };

@@ -21,11 +21,12 @@ use crate::editor::{self, Editor};
 use crate::files;
 use crate::lab::Lesson;
 use crate::lab_client::{LabClient, use_lab_client};
+use crate::level::stars;
 use crate::locale::{course_page, plain, t};
 use crate::model::{Action, Arrival, PageMode, Sheet, Tab};
 use crate::navigation::{open_file, start_again};
 use crate::reading;
-use crate::storage::{Progress, is_finished_on_platform, listed_lessons};
+use crate::storage::{self, Progress, is_finished_on_platform, listed_lessons};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -43,6 +44,8 @@ pub struct Props {
     pub elapsed: Option<SimDuration>,
     pub worlds: Worlds,
     pub mode: PageMode,
+    /// The stars that the user has just got in the open level.
+    pub stars: Option<u8>,
 }
 
 #[component]
@@ -60,7 +63,7 @@ pub fn Header(props: &Props) -> Html {
         None => t!("Course"),
     };
     let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
-        Some(at) => level_progress(&levels, at, block >= lesson.blocks.len()),
+        Some(at) => level_progress(&levels, at, block >= lesson.blocks.len(), props.stars),
         None => progress(lesson, block),
     });
     let is_sandbox = props.open.as_deref() == Some(SANDBOX_KEY) && props.mode != PageMode::Served;
@@ -72,7 +75,11 @@ pub fn Header(props: &Props) -> Html {
     let has_all_tools = lesson.and(props.open.as_deref()).is_none_or(|key| !is_introductory(key));
     html! {
         <header class={classes!("top", level.map(|_| "of-level"))}>
-            <h1 class="brand logo"><i /><i /><i /><span>{ "hashslot" }</span></h1>
+            <h1 class="brand">
+                <a class="logo" href={(!is_in_class).then(course_page)}>
+                    <i /><i /><i /><span>{ "hashslot" }</span>
+                </a>
+            </h1>
             if props.worlds.offer == ServerMode::Cluster {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
@@ -115,8 +122,9 @@ fn is_finished(key: &str) -> bool {
     Progress::of(key).is_some_and(|progress| progress.is_done) || is_finished_on_platform(key)
 }
 
-/// Renders one segment per level. `is_over` covers the open level until its win is stored.
-fn level_progress(levels: &[&Entry], open: usize, is_over: bool) -> Html {
+/// Renders one segment per level, and the sum of the stars.
+/// `is_over` and `stars` cover the open level until they are stored.
+fn level_progress(levels: &[&Entry], open: usize, is_over: bool, stars: Option<u8>) -> Html {
     let is_won = |(at, level): (usize, &&Entry)| (at == open && is_over) || is_finished(&level.key);
     let wins: Vec<bool> = levels.iter().enumerate().map(is_won).collect();
     let won = wins.iter().filter(|is_won| **is_won).count();
@@ -124,10 +132,14 @@ fn level_progress(levels: &[&Entry], open: usize, is_over: bool) -> Html {
         html! { <i class={classes!(is_won.then_some("done"), (at == open).then_some("here"))} /> }
     };
     let label = t!("{won} of {total} levels won", won, total = wins.len());
+    let stars = stars::of_levels(levels.iter().copied(), &levels[open].key, stars);
     html! {
-        <span class="part" role="img" aria-label={label}>
-            { for wins.iter().enumerate().map(segment) }
-        </span>
+        <>
+            <span class="part" role="img" aria-label={label}>
+                { for wins.iter().enumerate().map(segment) }
+            </span>
+            if stars.iter().any(|&count| count > 0) { { stars::total(&stars) } }
+        </>
     }
 }
 
@@ -198,6 +210,7 @@ fn Menu(props: &MenuProps) -> Html {
     let on_toggle = move |_: Event| look.force_update();
     let entry = |key: &str, address: &str, title: &str, minutes: Option<u32>, about: &str| {
         let is_open = (Some(key) == props.open.as_deref()).then_some("page");
+        let best = storage::stars(key);
         let state = match (Progress::of(key), minutes) {
             _ if is_finished(key) => t!("done \u{2713}"),
             (None, Some(minutes)) => t!("{minutes} min", minutes),
@@ -207,7 +220,9 @@ fn Menu(props: &MenuProps) -> Html {
             <li>
                 <a href={format!("#{address}")} aria-current={is_open}>
                     <strong>{ title }</strong>
-                    <span class="minutes">{ state }</span>
+                    <span class="minutes">
+                        if best > 0 { { stars::row(best) } } else { { state } }
+                    </span>
                     if !about.is_empty() { <span class="about">{ about }</span> }
                 </a>
             </li>

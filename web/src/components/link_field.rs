@@ -16,14 +16,19 @@ pub struct Props {
     /// The link's URL fragment.
     pub fragment: AttrValue,
     /// The advice for a link that is too long, as a whole sentence.
+    #[prop_or_default]
     pub if_long: AttrValue,
+    /// The page that the link opens, if it is not the lab.
+    #[prop_or_default]
+    pub page: Option<AttrValue>,
 }
 
 #[component]
 pub fn LinkField(props: &Props) -> Html {
     let copied = use_state(|| None::<(AttrValue, String)>);
     let field = use_node_ref();
-    let (link, is_long) = (url_of(&props.fragment), is_long(&props.fragment));
+    let (link, is_long) =
+        (url_of(props.page.as_deref(), &props.fragment), is_long(&props.fragment));
     let on_copy = {
         let (copied, field, fragment) = (copied.setter(), field.clone(), props.fragment.clone());
         move |_: MouseEvent| {
@@ -69,11 +74,15 @@ pub fn LinkField(props: &Props) -> Html {
 
 /// Whether the link with this fragment is at risk of being truncated.
 pub fn is_long(fragment: &str) -> bool {
-    url_of(fragment).len() > LINK_MAX
+    url_of(None, fragment).len() > LINK_MAX
 }
 
-fn url_of(fragment: &str) -> String {
-    format!("{}#{fragment}", base_url())
+fn url_of(page: Option<&str>, fragment: &str) -> String {
+    let lab = base_url();
+    match page.zip(lab.rsplit_once('/')) {
+        Some((page, (folder, _))) => format!("{folder}/{page}#{fragment}"),
+        None => format!("{lab}#{fragment}"),
+    }
 }
 
 /// Selects the text and copies it with `execCommand`, which also works on remote pages served over

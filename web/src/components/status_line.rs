@@ -13,8 +13,9 @@ use crate::doctor::Aliases;
 use crate::incident;
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::use_lab_client;
+use crate::level::Transport;
 use crate::locale::{render, t};
-use crate::model::{Action, Activity};
+use crate::model::{Action, Activity, Playback};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -28,6 +29,7 @@ pub struct Props {
     /// The progress message while a cluster is forming.
     pub forming: Option<AttrValue>,
     pub aliases: Aliases,
+    pub motion: Playback,
 }
 
 #[component]
@@ -78,6 +80,9 @@ pub fn StatusLine(props: &Props) -> Html {
                     <span class="busy" role="status">{ t!("Still computing ...") }</span>
                 }
                 <button id="stop" type="button" onclick={on_stop}>{ t!("Stop") }</button>
+            }
+            if let Some(shown) = props.shown.clone().filter(|shown| shown.level.is_some()) {
+                <Transport {shown} motion={props.motion} />
             }
             <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
                 { t!("Why?") }

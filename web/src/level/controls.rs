@@ -1,19 +1,24 @@
 //! The buttons and text fields of the current task.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use hashslot_core::lesson::{Control, Gesture, Task};
+use hashslot_lesson::format::{CommandForm, Move};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
 use crate::locale::{plain, t};
-use crate::sandbox::gestures::Nodes;
+use crate::model::Action;
 use crate::sandbox::perform_all;
 
 /// The longest text of a field, in characters.
 const TEXT_MAX: &str = "40";
+
+/// A button: its gesture, if it has one, its label, and its script lines while it is offered.
+type Button = (Option<Gesture>, String, Option<Vec<String>>);
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -26,7 +31,15 @@ pub fn Controls(props: &Props) -> Html {
     let client = use_lab_client();
     let Props { task, shown } = props;
     // While the stage shows the action that has finished the task, nothing more can be done.
-    let is_open = shown.level.as_ref().is_some_and(|level| level.block == shown.lesson.block);
+    let level = shown.level.as_ref();
+    let level = level.filter(|level| level.block == shown.lesson.block && !level.is_day);
+    let is_open = level.is_some();
+    // A challenge marks nothing.
+    let class = task.challenge.is_none().then_some("primary");
+    let on_type = {
+        let client = client.clone();
+        move |_: MouseEvent| client.dispatch(Action::Connect(None))
+    };
     let run = Callback::from({
         let shown = shown.clone();
         move |lines: Vec<String>| {
@@ -35,27 +48,23 @@ pub fn Controls(props: &Props) -> Html {
             }
         }
     });
-    let nodes = Nodes(shown);
-    let gestures = task.tools.iter().filter_map(|tool| match tool.gesture {
-        Gesture::AddMaster => Some((t!("+ Add a server"), nodes.add_master())),
-        Gesture::Balance => {
-            Some((t!("Balance the slots"), nodes.rebalance().map(|line| vec![line])))
-        }
-        Gesture::Heal => {
-            let is_cut = shown.stage.faults.iter().any(|fault| fault.is_cut);
-            Some((t!("Repair the network"), is_cut.then(|| vec!["$ heal".to_owned()])))
-        }
-        _ => None,
+    let gestures = task.tools.iter().filter_map(|tool| {
+        let is_it =
+            |what: &Move| matches!(what, Move::Gesture(play) if play.gesture == tool.gesture);
+        let offer = level.and_then(|level| level.offers.iter().find(|offer| is_it(&offer.what)));
+        let lines = offer.map(|offer| offer.steps.iter().map(ToString::to_string).collect());
+        Some((Some(tool.gesture), button_label(tool.gesture)?, lines))
     });
     let buttons = task.controls.iter().filter(|control| !control.is_field);
-    let buttons: Vec<_> = gestures
-        .chain(buttons.map(|button| (plain(&button.label), Some(lines(button, "")))))
+    let buttons: Vec<Button> = gestures
+        .chain(buttons.map(|button| (None, plain(&button.label), Some(lines(button, "")))))
         .collect();
-    let button = |(index, (label, lines)): (usize, (String, Option<Vec<String>>))| {
+    let button = |(index, (gesture, label, lines)): (usize, Button)| {
         let (run, is_disabled) = (run.clone(), (lines.is_none() || !is_open).to_string());
         let onclick = move |_: MouseEvent| lines.iter().for_each(|lines| run.emit(lines.clone()));
         html! {
-            <button id={(index == 0).then_some("primary")} class="primary" type="button" {onclick}
+            <button id={class.filter(|_| index == 0)} {class} type="button" {onclick}
+                data-gesture={gesture.map(|gesture| gesture.to_string())}
                 aria-disabled={is_disabled}>{ label }</button>
         }
     };
@@ -67,8 +76,40 @@ pub fn Controls(props: &Props) -> Html {
                 <p class="choices">{ for buttons.into_iter().enumerate().map(button) }</p>
             }
             { for fields.map(field) }
+            if !task.commands.is_empty() {
+                <p class="choices commands">
+                    <button id="type-command" {class} type="button" onclick={on_type}>
+                        { t!("Type a command") }
+                    </button>
+                    if task.challenge.is_some() { { command_names(&task.commands) } }
+                </p>
+            }
         </>
     }
+}
+
+/// The label of a gesture that needs no node.
+pub fn button_label(gesture: Gesture) -> Option<String> {
+    Some(match gesture {
+        Gesture::AddMaster => t!("Add a server"),
+        Gesture::Balance => t!("Balance the slots"),
+        Gesture::Heal => t!("Repair the network"),
+        Gesture::Wait => t!("Wait"),
+        _ => return None,
+    })
+}
+
+/// Renders the names of the commands, without their arguments.
+fn command_names(forms: &[CommandForm]) -> Html {
+    let name = |form: &CommandForm| {
+        let words = form.words.iter().map_while(|choices| match &choices[..] {
+            [word] if word.bytes().all(|byte| byte.is_ascii_uppercase()) => Some(word.as_str()),
+            _ => None,
+        });
+        words.collect::<Vec<_>>().join(" ")
+    };
+    let names: BTreeSet<String> = forms.iter().map(name).filter(|name| !name.is_empty()).collect();
+    names.into_iter().map(|name| html! { <code>{ name }</code> }).collect()
 }
 
 fn lines(control: &Control, text: &str) -> Vec<String> {

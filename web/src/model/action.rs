@@ -4,7 +4,7 @@ use hashslot_core::base::Layers;
 use hashslot_core::lesson::LookTarget;
 use yew::AttrValue;
 
-use super::{Arrival, Pace, Sheet, Tab};
+use super::{Arrival, Pace, Sheet, Tab, TerminalInput};
 use crate::doctor::Doctor;
 use crate::editor::Editor;
 use crate::lab::ResponseKind;
@@ -39,8 +39,9 @@ pub enum Action {
     OpenSheet(Option<Sheet>),
     ToggleTerminal,
     ShowTerminal(bool),
-    /// Runs a script line in the terminal, as if it had been typed.
-    Enter(String),
+    /// Opens and focuses the terminal, and connects it to this node, if any.
+    Connect(Option<u16>),
+    Terminal(TerminalInput),
     /// Opens the terminal, and prints these lines there.
     Print(Vec<String>),
     TogglePresent,

@@ -44,8 +44,8 @@ pub struct Model {
     pub is_rushing: bool,
     /// The lines that were last printed while time passed in the sandbox, or by a button.
     pub output: Rc<Output>,
-    /// The lines that a button last asked the terminal to run.
-    pub input: Rc<Output>,
+    /// The last request of a button or menu to the terminal, with its serial number.
+    pub input: Rc<(u64, Option<TerminalInput>)>,
     /// The layers that the learner chose for this lesson.
     pub layers: Option<Layers>,
     /// The option of the open prediction that was chosen by a click on a node.
@@ -72,6 +72,17 @@ pub struct Model {
 pub struct Output {
     pub serial: u64,
     pub lines: Vec<String>,
+}
+
+/// A request to the terminal.
+#[derive(Clone, PartialEq)]
+pub enum TerminalInput {
+    /// Takes the focus, and connects to this node, if any.
+    Connect(Option<u16>),
+    /// Connects to `node`, if any, and runs script lines as if they had been typed.
+    Run { node: Option<u16>, lines: Vec<String> },
+    /// Prints script lines that have run already, with their output.
+    Echo { lines: Vec<String>, printed: Vec<String> },
 }
 
 /// The answer that the Why tab shows.

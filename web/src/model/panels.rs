@@ -37,6 +37,8 @@ pub enum Sheet {
     /// The confirmation for restarting the whole course.
     Course,
     HandIn,
+    /// The screen after the last level.
+    Finale,
     Keys,
     Sandbox(Form),
     Class(ClassSheet),

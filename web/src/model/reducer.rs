@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::{
     Action, Activity, Arrival, ConnectionStatus, Explanation, Model, Output, Pace, PageMode,
-    Panels, Playback, Tab, UiError,
+    Panels, Playback, Tab, TerminalInput, UiError,
 };
 use crate::lab::{Redirected, ResponseKind, RunnerRequest, ViewState};
 use crate::locale::{render, t};
@@ -44,7 +44,7 @@ impl Reducible for Model {
                 }
             }
             Action::Polled(answer) => model.apply_poll(answer),
-            Action::Play if model.hold.is_some() => model.follow(),
+            Action::Play if model.hold.is_some() || model.is_level() => model.follow(),
             Action::Play => {
                 model.start_playback();
                 model.run_sandbox();
@@ -66,10 +66,8 @@ impl Reducible for Model {
                 model.panels.is_terminal_open = !model.panels.is_terminal_open;
             }
             Action::ShowTerminal(is_open) => model.panels.is_terminal_open = is_open,
-            Action::Enter(line) => {
-                model.input = Rc::new(Output { serial: model.input.serial + 1, lines: vec![line] });
-                model.panels.is_terminal_open = true;
-            }
+            Action::Connect(node) => model.tell_terminal(TerminalInput::Connect(node)),
+            Action::Terminal(input) => model.tell_terminal(input),
             Action::Print(lines) => {
                 model.output = Rc::new(Output { serial: model.output.serial + 1, lines });
                 model.panels.is_terminal_open = true;
@@ -102,6 +100,15 @@ impl Model {
         let mode = self.mode.closed();
         let Model { engine, lessons, pace, panels, connection, notice, .. } = self;
         Model { mode, engine, lessons, pace, panels, connection, notice, ..Model::default() }
+    }
+
+    fn tell_terminal(&mut self, input: TerminalInput) {
+        let is_echo = matches!(input, TerminalInput::Echo { .. });
+        // The sandbox's terminal follows the lab's log, which has these lines too.
+        if !(is_echo && self.is_sandbox()) {
+            self.panels.is_terminal_open |= !is_echo;
+            self.input = Rc::new((self.input.0 + 1, Some(input)));
+        }
     }
 
     fn set_connection(&mut self, state: ConnectionState) {

@@ -1,5 +1,7 @@
 //! Game levels (lessons made of tasks): the learner's requests, and the current task's state.
 
+mod caption;
+mod playback;
 mod requests;
 mod state;
 

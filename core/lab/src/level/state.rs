@@ -3,8 +3,8 @@
 use hashslot_base::{SimDuration, Slot, Time, quote_arg, slot_of_key};
 use hashslot_lesson::format::{Gesture, Task, reply_in};
 use hashslot_lesson::judge::StepOutcome;
-use hashslot_lesson::level::{Action, ActionKind, ChallengeState, Offer};
-use hashslot_message::Message;
+use hashslot_lesson::level::{Action, ChallengeState, Offer};
+use hashslot_message::{Message, binary_fields};
 use hashslot_sim::World;
 use hashslot_view::scene::{KeyFocus, MessageKind, Party};
 use hashslot_view::{hashing, shortened};
@@ -21,6 +21,7 @@ const REPLY_MAX: usize = 90;
 
 /// The state of a level at the displayed time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 #[non_exhaustive]
 pub struct LevelState {
     /// The index of the current lesson block. It advances only after an action's animation ends.
@@ -39,17 +40,18 @@ pub struct LevelState {
     pub key_slots: Vec<Slot>,
     /// The challenge, once it has begun. It has no result until its day has been displayed.
     #[doc(hidden)]
+    #[serde(skip)]
     pub challenge: Option<ChallengeState>,
     /// The moves that the learner can make. Nodes offer none while the past is displayed.
     #[doc(hidden)]
-    #[serde(default)]
+    #[serde(skip)]
     pub offers: Vec<Offer>,
     /// Whether the end of the challenge's day is being displayed for the first time.
     #[serde(default)]
     pub is_day: bool,
     /// The time at which the cluster was formed.
     #[doc(hidden)]
-    #[serde(default)]
+    #[serde(skip)]
     pub origin: Time,
     /// The display time of this frame in ms, if playback shows time as flowing.
     pub frame_ms: Option<u32>,
@@ -57,9 +59,11 @@ pub struct LevelState {
     pub replay_from: Option<SimDuration>,
     /// A sentence about the latest event.
     #[doc(hidden)]
-    #[serde(default)]
+    #[serde(skip)]
     pub caption: Option<Message>,
 }
+
+binary_fields!(LevelState: challenge, offers, origin, caption);
 
 /// A step of an action, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,7 +83,11 @@ fn ran(action: &Action, is_over: bool, world: &World) -> Vec<Ran> {
         let reply = reply.filter(|lines| lines.len() <= REPLY_LINES_MAX);
         let words = reply.map(|lines| lines.join(" "));
         let reply = words.map(|text| text.split_whitespace().collect::<Vec<_>>().join(" "));
-        Ran { step: step.to_string(), reply: reply.map(|text| shortened(&text, REPLY_MAX)), real_command: real_command(step, world) }
+        Ran {
+            step: step.to_string(),
+            reply: reply.map(|text| shortened(&text, REPLY_MAX)),
+            real_command: real_command(step, world),
+        }
     };
     action.steps.iter().map(ran).collect()
 }
@@ -112,7 +120,7 @@ impl Workspace {
         let last = seen.last().filter(|action| action.block == block);
         let open = || vec![false; lesson.task(block).map_or(0, |task| task.wanted.len())];
 
-        let is_day = unseen.iter().any(|action| action.kind == ActionKind::Day);
+        let is_day = unseen.iter().any(|action| action.score.is_some());
         let mut challenge = self.player.challenge();
         if let Some(challenge) = challenge.as_mut().filter(|_| is_day) {
             challenge.result = None;
@@ -135,7 +143,9 @@ impl Workspace {
             met: last.map_or_else(open, |action| action.met.clone()),
             note: last.and_then(|action| action.note).filter(|_| unseen.is_empty()),
             actions: actions.len(),
-            ran: action.map_or(Vec::new(), |last| ran(last, shown.is_caught_up || now > last.span.1, world)),
+            ran: action.map_or(Vec::new(), |last| {
+                ran(last, shown.is_caught_up || now > last.span.1, world)
+            }),
             moved_keys: action.and_then(|action| action.moved_keys),
             key_slots: keys.map(|key| slot_of_key(key)).collect(),
             challenge,

@@ -6,7 +6,7 @@
 
 mod containers;
 mod log;
-mod real_command;
+pub(crate) mod real_command;
 mod state;
 
 use hashslot_base::SimDuration;

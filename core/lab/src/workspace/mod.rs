@@ -44,6 +44,8 @@ pub(crate) struct Workspace {
     /// The log of each branch, if this is a sandbox.
     pub logs: Vec<sandbox::Log>,
     pub actions: ActionLog,
+    /// The number of a level's last actions whose end has not been displayed yet.
+    pub unseen_actions: usize,
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     pub pending: Pending,
     /// The end of the last simulated minute that had no milestone.
@@ -74,6 +76,7 @@ impl Workspace {
             milestones: Vec::new(),
             logs: Vec::new(),
             actions: ActionLog::default(),
+            unseen_actions: 0,
             pending: Pending::new(),
             idle_until: None,
             watch,

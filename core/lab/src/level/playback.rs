@@ -1,0 +1,164 @@
+//! The playback of a level's actions, which are computed at once and then shown frame by frame.
+
+use std::ops::Range;
+
+use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::STEP_GAP;
+use hashslot_lesson::level::{Action, ActionKind};
+use hashslot_node::Fact;
+use hashslot_sim::event::EventKind;
+use hashslot_sim::step::Step;
+use hashslot_view::Milestone;
+
+use super::caption;
+use crate::Workspace;
+
+/// The display time of a frame while time flows, in ms.
+const FRAME_MS: u32 = 100;
+/// The number of frames of a reshard without customers.
+const RESHARD_FRAMES: u64 = 12;
+/// The most frames of a challenge's day, and of any other action.
+const DAY_FRAMES_MAX: u64 = 80;
+const MOVE_FRAMES_MAX: u64 = 36;
+/// The least simulated time between two frames.
+const STRIDE_MIN: SimDuration = SimDuration::from_millis(125);
+/// The display time of a beat while time flows, and the most for all beats of a clip, in ms. With
+/// its frames, a day takes at most 16 s, which leaves a slow computer 4 s for drawing.
+const HOLD_MS: u32 = 900;
+const HOLDS_MAX_MS: u32 = 8_000;
+
+/// The part of the run that is played in one go.
+pub(super) struct Clip {
+    span: Range<Time>,
+    /// The simulated time between two frames; `None` if only the beats are shown.
+    stride: Option<SimDuration>,
+    /// The trace position and the time of each event at which playback dwells.
+    beats: Vec<(usize, Time)>,
+}
+
+impl Clip {
+    /// The instant before the first step; `None` if the clip has nothing to watch.
+    pub fn start(&self) -> Option<Time> {
+        let before = self.span.start.micros().saturating_sub(STEP_GAP.micros());
+        (self.stride.is_some() || !self.beats.is_empty()).then_some(Time::from_micros(before))
+    }
+
+    /// The display time of the frame at `at`, if time flows.
+    pub fn frame_ms(&self, at: Time) -> Option<u32> {
+        self.stride.map(|_| match self.beats.iter().any(|beat| beat.1 == at) {
+            true => HOLD_MS.min(HOLDS_MAX_MS / self.beats.len() as u32),
+            false => FRAME_MS,
+        })
+    }
+}
+
+impl Workspace {
+    /// The actions on the displayed cluster: those of the tour, or those of the challenge.
+    pub(super) fn actions_on_stage(&self) -> &[Action] {
+        let all = self.player.actions();
+        let begin = all.iter().rposition(|action| action.kind == ActionKind::Begin);
+        &all[begin.map_or(0, |begin| begin + 1)..]
+    }
+
+    /// The actions that the learner has yet to see; else the whole day, if it is over; else the
+    /// action at the cursor.
+    fn actions_to_play(&self) -> &[Action] {
+        let actions = self.actions_on_stage();
+        let score = actions.iter().rev().find_map(|action| action.score.as_ref());
+        let first = match (self.unseen_actions, score) {
+            (0, Some(score)) => actions.iter().position(|action| action.rested > score.day.0),
+            (0, None) => {
+                actions.iter().rposition(|action| action.span.0 <= self.cursor.at + STEP_GAP)
+            }
+            (unseen, _) => actions.len().checked_sub(unseen),
+        };
+        &actions[first.unwrap_or(0)..]
+    }
+
+    /// The clip at the cursor. The milestones must be indexed.
+    pub(super) fn clip(&self) -> Option<Clip> {
+        let actions = self.actions_to_play();
+        let (first, last) = (actions.first()?, actions.last()?);
+        let session = self.player.session();
+        let span = first.span.0..last.rested;
+        let events = session.trace().at(span.start)..last.until;
+        let length = span.end.since(span.start);
+        let part =
+            |length: SimDuration, parts| SimDuration::from_micros(length.micros() / parts + 1);
+
+        let is_challenge =
+            self.player.lesson().challenge().is_some_and(|found| found.0 == last.block);
+        let is_over = last.score.is_some();
+        let has_customers =
+            session.world().shop().is_some_and(|(_, shop)| is_over || shop.is_open());
+        let has_countdown = (self.milestones[session.current()].all().iter())
+            .any(|(at, moment)| *moment == Milestone::Pfail && events.contains(at));
+        let adds_node = first.steps.iter().any(|done| matches!(done.step, Step::AddNode(_)));
+        if has_countdown || has_customers && (is_challenge || !adds_node) {
+            let is_day = last.kind == ActionKind::Day || actions.len() > 1;
+            let frames = if is_day { DAY_FRAMES_MAX } else { MOVE_FRAMES_MAX };
+            let stride = Some(part(length, frames).max(STRIDE_MIN));
+            return Some(Clip { span, stride, beats: self.beats(actions, events) });
+        }
+        if first.moved_keys.is_some() {
+            let stride = Some(part(first.span.1.since(span.start), RESHARD_FRAMES));
+            return Some(Clip { span: span.start..first.span.1, stride, beats: Vec::new() });
+        }
+        let is_instant = adds_node || first.follows_redirects();
+        let mut beats = if is_instant { Vec::new() } else { self.beats(actions, events) };
+        // The end of the run shows the same as the last beat.
+        beats.pop();
+        Some(Clip { span, stride: None, beats })
+    }
+
+    /// The faults, milestones and votes among `events`, and the learner's commands and replies.
+    fn beats(&self, actions: &[Action], events: Range<usize>) -> Vec<(usize, Time)> {
+        let session = self.player.session();
+        let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
+        let is_typed = |at: Time| {
+            let is_then = |action: &&Action| (action.span.0..=action.span.1).contains(&at);
+            actions.iter().find(is_then).is_some_and(shows_commands)
+        };
+        let beat = |position: usize| {
+            let event = trace.get(position)?;
+            let is_beat = match &event.kind {
+                EventKind::Step(step) => caption::of_fault(step).is_some(),
+                EventKind::Client(_) => moments.is_story(position) && is_typed(event.at),
+                EventKind::Fact(fact) if matches!(**fact, Fact::VoteReceived { .. }) => true,
+                EventKind::Fact(_) | EventKind::Hazard(_) => {
+                    moments.all().iter().any(|&(at, moment)| at == position && is_shown(moment))
+                }
+                _ => false,
+            };
+            is_beat.then_some((position, event.at))
+        };
+        events.filter_map(beat).take((HOLDS_MAX_MS / FRAME_MS) as usize).collect()
+    }
+
+    /// Shows the next frame or beat, whichever comes first.
+    pub(super) fn advance_in_level(&mut self) {
+        self.index_milestones();
+        let Some(clip) = self.clip() else { return self.show_present() };
+        let (now, until) = (self.cursor.at, self.until());
+        let frame = clip.stride.map(|stride| now.max(clip.span.start) + stride);
+        let beat = clip.beats.iter().find(|&&(position, at)| position >= until && at >= now);
+        match (beat, frame.filter(|frame| clip.span.contains(frame))) {
+            (Some(&(position, at)), frame) if frame.is_none_or(|frame| at <= frame) => {
+                self.show_event(position);
+            }
+            (_, Some(frame)) => self.seek(frame.since(self.origin())),
+            (_, None) => self.show_present(),
+        }
+    }
+}
+
+fn is_shown(moment: Milestone) -> bool {
+    !matches!(moment, Milestone::Scheduled | Milestone::Stale | Milestone::Refused)
+}
+
+/// Whether the commands of `action` are shown one by one. One that goes to all servers is not.
+fn shows_commands(action: &Action) -> bool {
+    let mut commands = action.steps.iter().filter_map(|done| done.step.sent_command());
+    let first = commands.next();
+    first.is_some() && first != commands.next() && !action.follows_redirects()
+}

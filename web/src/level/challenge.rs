@@ -1,0 +1,187 @@
+//! The card of a challenge: its goal, its three stars, and the learner's choices.
+
+use hashslot_core::base::quote_arg;
+use hashslot_core::lab::level::LevelRequest;
+use hashslot_core::lesson::Task;
+use hashslot_lesson::format::{Challenge, Decision, Measure};
+use hashslot_lesson::level::{ChallengeRequest, ChallengeState, StarState};
+use yew::prelude::*;
+
+use super::buttons::Buttons;
+use super::column::Props;
+use super::controls::{Controls, button_label};
+use super::{plan, stars};
+use crate::components::prose::{inline_md, prose};
+use crate::locale::{gap, markup, sentences, t, tn};
+
+/// A challenge that has begun.
+pub struct ChallengeView<'a> {
+    pub props: &'a Props,
+    pub task: &'a Task,
+    pub challenge: &'a Challenge,
+    pub state: &'a ChallengeState,
+    pub buttons: &'a Buttons<'a>,
+}
+
+impl ChallengeView<'_> {
+    /// Whether the learner plans before the shop opens, and does not operate an open one.
+    pub fn is_prepared(&self) -> bool {
+        self.challenge.pace.is_none()
+    }
+
+    /// Renders the challenge before its result.
+    pub fn in_play(&self) -> Html {
+        let ChallengeView { props, task, challenge, state, buttons } = *self;
+        let is_open = !props.level.is_day;
+        let has_moves = !state.plan.is_empty();
+        let finish = |id, label| buttons.challenge(id, label, ChallengeRequest::Finish);
+        let goals = state.stars.iter().enumerate().map(|(at, star)| self.live_goal(at, star));
+        let choices = challenge.choices.iter().enumerate().map(|(at, one)| self.choice(at, one));
+        html! {
+            <>
+                <section key="challenge" class="card" id="challenge" tabindex="-1"
+                    aria-label={t!("Your turn")}>
+                    <span class="kind">{ t!("Your turn") }</span>
+                    <div class="brief">{ prose(&task.text) }</div>
+                    <ul class="goals">{ for goals }</ul>
+                </section>
+                { for choices }
+                { self.next_question() }
+                <p class="how">{ self.instructions() }</p>
+                <Controls task={task.clone()} shown={props.shown.clone()} />
+                <p class="buttons level-buttons">
+                    if self.is_prepared() {
+                        { finish("open-shop", t!("Open the shop")).enabled(is_open).primary(true) }
+                    }
+                    { buttons.undo(state.can_undo && is_open) }
+                    { buttons.hint(task) }
+                    if !self.is_prepared() {
+                        { finish("finish", t!("I am done")).enabled(is_open && has_moves).html() }
+                    }
+                </p>
+                { self.advice(props.level.note) }
+                { plan::list(t!("Your moves"), &state.plan) }
+                if !self.is_prepared() && is_open {
+                    { plan::list(t!("Your last try"), &state.previous) }
+                }
+                if is_open {
+                    <p class="aside">
+                        { self.skip() }
+                        if has_moves {
+                            { buttons.challenge("restart", t!("Undo all moves"),
+                                ChallengeRequest::Restart).html() }
+                        }
+                    </p>
+                }
+            </>
+        }
+    }
+
+    pub fn skip(&self) -> Html {
+        let label = t!("Skip the challenge");
+        self.buttons.challenge("skip-challenge", label, ChallengeRequest::Skip).html()
+    }
+
+    /// Renders the revealed hints, and the author's note with this index.
+    pub fn advice(&self, note: Option<usize>) -> Html {
+        let note = note.and_then(|note| self.task.notes.get(note)).map(|(_, text)| text);
+        let advice = self.task.hints.iter().take(self.buttons.hints).chain(note);
+        html! {
+            <div class="advice" role="status">
+                { for advice.map(|text| html! { <p>{ inline_md(text) }</p> }) }
+            </div>
+        }
+    }
+
+    /// Renders the row of star `at`.
+    pub fn goal(&self, at: usize, look: Look, value: Option<String>) -> Html {
+        let (class, status) = match look {
+            Look::Open => ("open", None),
+            Look::Earned => ("earned", Some(t!("Done:"))),
+            Look::Missed => ("missed", Some(t!("Missed:"))),
+        };
+        html! {
+            <li {class}>
+                <i aria-hidden="true">{ stars::sign(look == Look::Earned) }</i>
+                <span class="goal-text">
+                    <span class="unseen">{ status }{ " " }</span>
+                    { self.challenge.stars.get(at).map(|star| inline_md(&star.text)) }
+                </span>
+                <span class="value">{ value }</span>
+            </li>
+        }
+    }
+
+    fn live_goal(&self, at: usize, star: &StarState) -> Html {
+        let value = count(star).filter(|_| star.value != Some(0));
+        self.goal(at, if star.is_broken { Look::Missed } else { Look::Open }, value)
+    }
+
+    fn choice(&self, choice: usize, decision: &Decision) -> Html {
+        let options = decision.options.iter().enumerate().map(|(option, written)| {
+            let request = LevelRequest::Challenge(ChallengeRequest::Choose { choice, option });
+            html! {
+                <label>
+                    <input type="radio" name={decision.name.clone()} value={option.to_string()}
+                        checked={self.state.chosen.get(choice) == Some(&option)}
+                        onchange={self.buttons.sender::<Event>(request)} />
+                    <span>{ inline_md(&written.label) }</span>
+                </label>
+            }
+        });
+        html! {
+            <fieldset class="decision" disabled={self.props.level.is_day}>
+                <legend>{ inline_md(&decision.question) }</legend>
+                { for options }
+            </fieldset>
+        }
+    }
+
+    /// Renders the command that the learner must get answered next, if servers can be asked.
+    fn next_question(&self) -> Option<Html> {
+        let all = &self.props.level.met;
+        let words: Vec<String> =
+            self.task.question(all)?.iter().map(|arg| quote_arg(arg)).collect();
+        let command = html! { <code>{ words.join(" ") }</code> };
+        let met = all.iter().filter(|is_met| **is_met).count();
+        Some(html! {
+            <p class="next-question" role="status">
+                <strong>{ markup!("Now: {command}", command = command) }</strong>{ gap() }
+                <span class="dim">{ t!("{met} of {total} done", met, total = all.len()) }</span>
+            </p>
+        })
+    }
+
+    fn instructions(&self) -> String {
+        let has_menus = self.task.tools.iter().any(|tool| button_label(tool.gesture).is_none());
+        let is_paced = !self.is_prepared() && self.props.shown.scene.shop.is_some();
+        let click = has_menus.then(|| t!("Click a server to see its moves."));
+        sentences(click.into_iter().chain(is_paced.then(|| t!("Time passes only when you move."))))
+    }
+}
+
+/// The number by which a star is judged, with its unit.
+pub fn count(star: &StarState) -> Option<String> {
+    let count = star.value?;
+    Some(match star.measure {
+        Some(Measure::Sold) => t!("{count} sold", count),
+        Some(Measure::Lost) => t!("{count} lost", count),
+        Some(Measure::TurnedAway) => t!("{count} turned away", count),
+        Some(Measure::MostMemory | Measure::MostRequests) => format!("{count} %"),
+        Some(Measure::SlotsOn(_)) => tn!(count, "{count} slot", "{count} slots"),
+        Some(Measure::KeysOn(_) | Measure::MovedKeys) => tn!(count, "{count} key", "{count} keys"),
+        Some(Measure::Moves | Measure::Servers | Measure::Redirects | Measure::Unconfirmed) => {
+            count.to_string()
+        }
+        // Any other number would be a riddle beside the author's words.
+        _ => return None,
+    })
+}
+
+/// The state of a star in its row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Look {
+    Open,
+    Earned,
+    Missed,
+}
