@@ -81,7 +81,7 @@ pub fn App(props: &Props) -> Html {
             <ContextProvider<LabClient> context={client.clone()}>
                 <Terminal key={model.mode.terminal_key()} {is_open} shown={model.shown.clone()}
                     is_docked={model.is_sandbox() && worlds.shown == world}
-                    lesson={model.key.clone()} motion={model.motion}
+                    lesson={model.key.clone()} source={model.lesson.clone()} motion={model.motion}
                     output={model.output.clone()} input={model.input.clone()} />
             </ContextProvider<LabClient>>
         }

@@ -100,7 +100,7 @@ window.layout ??= (() => {
       };
       await pageClock.settleLayout();
       await step("at the start");
-      await step("with the terminal", ".ask button");
+      await step("with the terminal", "#wait");
       checkInView("#terminal-line", "the prompt");
       if (innerWidth <= 760) checkInView(".checks li:first-child", "the task");
       await step("after a check", "#declare");

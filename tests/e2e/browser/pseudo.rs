@@ -8,7 +8,7 @@ use hashslot_tests::class::ClassServer;
 use hashslot_translation::{Language, Translation};
 use serde_json::json;
 
-use super::levels::{Player, WAYS};
+use super::level_player::{Player, way};
 
 const PSEUDO: &str = Language::PSEUDO.tag;
 
@@ -49,7 +49,7 @@ async fn a_level_and_its_panels() {
     let page = browser.open_in(PSEUDO, &server.lesson("a-server-dies"), Screen::DESKTOP).await;
     let player = Player::of(page, InputDevice::Mouse).await;
     let mut faults = Faults::except(&["(prïïnts|äänswéér): .*"]);
-    for &gesture in WAYS[5] {
+    for gesture in &way(5) {
         faults.check(&player.page).await;
         player.make(gesture).await;
     }
@@ -98,8 +98,8 @@ async fn an_incident() {
     let mut faults = Faults::except(&["shop", r"\(error\) .*", "SET .*", "INFO replication"]);
     faults.click(&page, "#declare", ".checks .broken .result-of-check").await;
     faults.click(&page, ".hint", ".hints li").await;
-    faults.click(&page, ".known[data-port='7001']", ".ask button").await;
-    faults.click(&page, ".ask button", ".surprise").await;
+    faults.click(&page, ".known[data-port='7001']", "[role=menuitem]").await;
+    faults.click(&page, "[role=menuitem]", ".surprise").await;
     faults.click(&page, ".give-up", "#cause-question").await;
     faults.click(&page, "#cause-question .cause", "#verdict").await;
     faults.assert_none();

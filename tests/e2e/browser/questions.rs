@@ -125,7 +125,7 @@ const QUESTIONS: [Question; 20] = [
     },
     Question {
         asked: "What happens if 7001 comes back?",
-        actions: &[Click(".node[data-port='7001']"), ClickText("[role=menuitem]", "Restart")],
+        actions: &[Click(".node[data-port='7001']"), ClickText("[role=menuitem]", "Start process")],
         answer: (".lanes", "restart 7001 at"),
     },
     Question {

@@ -41,12 +41,26 @@ async fn the_keyboard_operates_buttons_menus_and_forms() {
     let user = SandboxUser::enter(&browser, &server, InputDevice::Keyboard).await;
     user.speed_up().await;
     user.act(user.press("#add-node")).await;
-    user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
+    user.act(user.choose(7006, &["Become a replica of ...", "7001"])).await;
     user.act(user.move_slots(7000, "7001", "10")).await;
     let cluster = user.cluster().await;
     for phrase in ["7006 is a replica of 7001", "Slots 10-5460 belong to 7000"] {
         assert!(cluster.contains(&phrase.to_owned()), "{phrase}: {cluster:#?}");
     }
+    user.page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn add_and_balance_work_however_fast_they_are_pressed() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
+    user.speed_up().await;
+    for button in ["#add-node", "#add-node", "#balance"] {
+        user.press(button).await;
+        user.page.settle().await;
+    }
+    user.page.tick_until_text("#terminal-log", "Rebalancing across 5 nodes").await;
     user.page.assert_clean().await;
 }
 
@@ -129,7 +143,7 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     let page = &user.page;
     page.evaluate(&format!("location.hash = 'lesson={}';", BUILTIN_INCIDENTS[0].id)).await;
-    page.click(".ask button").await;
+    page.click("#wait").await;
     page.find("#terminal-log .entered").await;
     page.evaluate("location.hash = 'sandbox';").await;
     page.find(".sandbox").await;
@@ -159,9 +173,9 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     page.tick_until_text("#terminal-log", "All 16384 slots covered").await;
 
     page.tick_until_found("#work[data-state=settled]").await;
-    user.act(user.press("#add-node")).await;
+    user.act(user.choose(7000, &["Start a server outside the cluster"])).await;
     user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
-    user.act(user.choose(7006, &["Fail over to this replica"])).await;
+    user.act(user.choose(7006, &["Take over"])).await;
     page.tick_until_found("#stage .node[data-port='7006'][data-role=master]").await;
     page.assert_clean().await;
 }

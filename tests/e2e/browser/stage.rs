@@ -49,6 +49,7 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
     page.click(".predict .mention[data-ref='7000']").await;
     page.find(".node[data-port='7000'][data-pointed]").await;
     page.click(".node[data-port='7001']").await;
+    page.press(key::ENTER).await;
     page.find(".mention[data-ref='7001'][data-pointed]").await;
     page.wait_for_text(".option:has(:checked)", "MOVED 10778 127.0.0.1:7001").await;
     page.click(".typed summary").await;

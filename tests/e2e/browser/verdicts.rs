@@ -37,6 +37,7 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     page.drop_file("verdicts.md", LESSON).await;
     page.wait_for_text(".predict", "Or click a node").await;
     page.click(".node[data-port='7001']").await;
+    page.click("[role=menuitem]").await;
     page.wait_for_text(".option:has(:checked)", "198.51.100.12:6379").await;
     page.click(".commit").await;
     to_present(&page).await;

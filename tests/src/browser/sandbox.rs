@@ -155,16 +155,13 @@ impl SandboxUser {
         self.press("#create").await;
         self.act(self.fill(&[])).await;
         self.act(self.press("#traffic-switch")).await;
-        for _ in 0..3 {
-            self.act(self.press("#add-node")).await;
-        }
-        self.act(self.choose(7006, &["Join as a master"])).await;
-        for replica in [7007, 7008] {
-            self.act(self.choose(replica, &["Join as a replica of ...", "7006"])).await;
+        self.act(self.press("#add-node")).await;
+        for _ in 0..2 {
+            self.act(self.choose(7006, &["Add a replica"])).await;
         }
         self.act(self.press("#balance")).await;
         self.page.wait_for_text("#stage .node[data-port='7006']", "4096 slots").await;
-        self.act(self.choose(7007, &["Fail over to this replica"])).await;
+        self.act(self.choose(7007, &["Take over"])).await;
         self.page.tick_until_found("#stage .node[data-port='7007'][data-role=master]").await;
         self.page.tick_until_found("#work[data-state=settled]").await;
         match self.device {

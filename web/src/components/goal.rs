@@ -10,9 +10,10 @@ use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use super::goal_checks::checks;
-use super::lesson::{element, scroll_to};
+use super::lesson::scroll_to;
 use super::prediction::show_answer;
 use super::prose::{inline_md, prose};
+use super::step::step_row;
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::{self, gap, markup, t, tn};
@@ -161,7 +162,11 @@ fn buttons(
         ("primary again", t!("Begin again"), ask(RequestKind::BackToLesson))
     } else {
         let class = if needs_no_typing(&props.goal) { "type" } else { "primary type" };
-        (class, t!("Use the terminal"), Callback::from(move |_| focus_terminal(&client)))
+        (
+            class,
+            t!("Use the terminal"),
+            Callback::from(move |_| client.dispatch(Action::Connect(None))),
+        )
     };
     let on_hint = {
         let hints = hints.clone();
@@ -191,15 +196,6 @@ fn begin_again(props: &Props) -> Html {
     html! { <button class="again" type="button" onclick={on_click}>{ t!("Begin again") }</button> }
 }
 
-/// Focuses the terminal's input, or opens the terminal if it is closed.
-fn focus_terminal(client: &LabClient) {
-    match element("#terminal-line") {
-        // Focusing an element in the document does not fail.
-        Some(line) => drop(line.focus()),
-        None => client.dispatch(Action::ToggleTerminal),
-    }
-}
-
 /// Renders the goal's result and the button that plays a solution.
 fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
@@ -209,9 +205,7 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
         true => RequestKind::ContinueWithResult,
         false => RequestKind::Continue,
     };
-    let steps = goal.solution.iter().map(|counter| {
-        html! { <code class="prompt">{ counter.step.to_string() }</code> }
-    });
+    let steps = goal.solution.iter().map(|counter| step_row(&counter.step.to_string()));
     html! {
         <div class="verdict" role="status">
             if let (Some(spent), Some(stars)) = (spent, stars) {

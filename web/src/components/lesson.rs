@@ -316,7 +316,7 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
         let primary = element("#primary");
         // A learner who tries a goal again goes on typing.
         let is_at_goal = matches!(next, Next::Below(_, RunnerRequest::Goal { .. }));
-        let is_typing = is_at_goal && element("#terminal-line:focus").is_some();
+        let is_typing = is_at_goal && super::terminal::has_focus();
         if let Some(primary) = primary.as_ref().filter(|_| !is_typing) {
             let options = FocusOptions::new();
             options.set_prevent_scroll(true);
@@ -338,12 +338,30 @@ fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
                 here.iter().for_each(|here| scroll_to(here, ScrollLogicalPosition::Start));
             }
             _ if is_fresh => {}
-            Some(news) => scroll_to(&news, ScrollLogicalPosition::Start),
+            Some(news) => scroll_below_output(&news),
+            None if *next == Next::Skip => {
+                let playing = element(".step.playing");
+                playing.inspect(|step| scroll_to(step, ScrollLogicalPosition::Nearest));
+            }
             None => primary
                 .iter()
                 .for_each(|primary| scroll_to(primary, ScrollLogicalPosition::Nearest)),
         }
     });
+}
+
+/// Scrolls a new block to the top of the column. If it follows a console, whose output it explains,
+/// the end of that stays in view, in up to half of the column.
+fn scroll_below_output(block: &HtmlElement) {
+    let console = block
+        .previous_element_sibling()
+        .and_then(|before| before.query_selector(":scope > .transcript").ok()?);
+    if let Some((console, column)) = console.zip(element("main.lesson")) {
+        let top = |element: &Element| element.get_bounding_client_rect().top();
+        let kept = (top(block) - top(&console)).min(f64::from(column.client_height()) / 2.0);
+        block.style().set_property("scroll-margin-top", &format!("{kept:.0}px")).ok();
+    }
+    scroll_to(block, ScrollLogicalPosition::Start);
 }
 
 /// Hook: scrolls the "lesson waits" notice or the error message into view.

@@ -28,6 +28,7 @@ pub mod sheet;
 mod speed;
 pub mod stage;
 pub mod status_line;
+pub mod step;
 mod study_button;
 pub mod terminal;
 pub mod timeline;

@@ -7,6 +7,7 @@ use hashslot_core::lesson::{Choice, CounterRun, ExpectedLine, Predict};
 use yew::prelude::*;
 
 use super::prose::{inline_md, prose};
+use super::step::step_row;
 use super::transcript::output;
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::locale::{gap, markup, t};
@@ -286,9 +287,7 @@ fn why_not(option: &[String]) -> Html {
 /// Renders the counterfactual run, forked at the same time, in which the answer would have been
 /// right. `letter` names the option in a class; `None` stands for the learner's own answer.
 pub fn counter_run(choice: &Choice, run: &CounterRun, letter: Option<&str>) -> Html {
-    let steps = choice.counters.iter().map(|counter| {
-        html! { <code class="prompt">{ counter.step.to_string() }</code> }
-    });
+    let steps = choice.counters.iter().map(|counter| step_row(&counter.step.to_string()));
     let is_repeat = run.came_true && is_whole_reply(choice, &run.got);
     let outcome = match letter {
         _ if !run.came_true => t!("Even then it prints:"),

@@ -4,6 +4,7 @@ use hashslot_core::lesson::{Exchange, Lab};
 use hashslot_lab::decoded_text;
 use yew::prelude::*;
 
+use super::step::step_row;
 use crate::lab::StepRecord;
 use crate::lab_client::use_lab_client;
 use crate::locale::t;
@@ -24,7 +25,7 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
         };
         html! {
             <div {class}>
-                <code class="prompt">{ exchange.action.to_string() }</code>
+                { step_row(&exchange.action.to_string()) }
                 { output(printed) }
                 if is_wide(printed) {
                     <WideButton step={exchange.action.to_string()} lines={printed.to_vec()} />

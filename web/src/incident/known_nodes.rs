@@ -6,16 +6,17 @@ use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
-use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step};
+use hashslot_core::sim::step::Step;
 use hashslot_core::view::RoleOnStage;
 use hashslot_message::{Arg, Message, Piece, message};
 use yew::prelude::*;
 
-use super::enter;
-use crate::components::stage::duration;
+use crate::components::stage::{MenuKind, OpenMenu, duration};
 use crate::lab::{Lesson, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{self, markup, render, t};
+use crate::locale::{self, render, t};
+use crate::sandbox::gestures::Nodes;
+use crate::sandbox::perform_all;
 
 /// The age from which a card says how old an observation is.
 const STALE_AFTER: SimDuration = SimDuration::from_secs(10);
@@ -31,51 +32,50 @@ pub struct Props {
 #[component]
 pub fn KnownNodes(props: &Props) -> Html {
     let client = use_lab_client();
-    let chosen = use_state_eq(|| None::<u16>);
-    let Some(incident) = &props.shown.incident else { return Html::default() };
-    let ports = &props.shown.ports;
-    let asked = chosen.filter(|port| ports.contains(port)).or(ports.first().copied());
+    let open = use_state_eq(|| None::<MenuKind>);
+    let Props { shown, lesson } = props;
+    let Some(incident) = &shown.incident else { return Html::default() };
+    let which = open.filter(|_| !incident.has_ended());
+    let on_open = Callback::from(move |which| open.set(which));
     let cards = incident.nodes.iter().map(|node| {
-        let (chosen, port) = (chosen.setter(), node.port);
-        let onclick = Callback::from(move |_| chosen.set(Some(port)));
-        card(node, props.shown.elapsed, asked == Some(port), onclick)
+        let port = node.port;
+        let onclick = on_open.reform(move |_| Some(MenuKind::Node(port)));
+        card(node, shown.elapsed, which.map(MenuKind::node) == Some(port), onclick)
     });
-    let commands: &[&str] = match props.lesson.front.cluster.is_standalone {
-        false => &["CLUSTER NODES", "CLUSTER INFO", "INFO replication"],
-        true => &["ROLE", "INFO"],
-    };
+    let is_cluster = !lesson.front.cluster.is_standalone;
     html! {
         <section class="stage known-nodes" aria-label={t!("What you have found out")}>
             <div class="known-cards" tabindex="-1">{ for cards }</div>
-            if let Some(port) = asked.and_then(Port::new).filter(|_| !incident.has_ended()) {
-                { ask_buttons(port, commands, &client) }
+            if !incident.has_ended() { { buttons(shown, is_cluster, &client) } }
+            if let Some(which) = which {
+                <OpenMenu {which} shown={shown.clone()} {is_cluster} on_open={on_open.clone()} />
             }
         </section>
     }
 }
 
-/// Renders the buttons that send `commands` to a node, show its log, and let time pass.
-fn ask_buttons(port: Port, commands: &[&str], client: &LabClient) -> Html {
-    let button = |label: String, line: Line| {
-        html! { <button type="button" onclick={enter(client, line.to_string())}>{ label }</button> }
+/// Renders the buttons that concern no single node.
+fn buttons(shown: &Rc<ViewState>, is_cluster: bool, client: &LabClient) -> Html {
+    let button = |id: &'static str, label: String, lines: Vec<String>| {
+        let (client, shown) = (client.clone(), shown.clone());
+        let onclick = move |_: MouseEvent| perform_all(&client, &shown, lines.clone());
+        html! { <button {id} type="button" {onclick}>{ label }</button> }
     };
-    let command = |command: &&str| {
-        let args = command.split(' ').map(|word| word.to_owned().into()).collect();
-        button((*command).to_owned(), Line::Step(Step::command(ClientName::Node(port), args)))
-    };
-    let node = html! { <b>{ locale::current().node(port.number()) }</b> };
     let wait = t!("Wait {seconds} s", seconds = WAIT.millis() / 1_000);
+    let nodes = Nodes(shown);
     html! {
-        <p class="ask">
-            <span>{ markup!("Ask {node}", node = node) }</span>
-            { for commands.iter().map(command) }
-            { button(t!("Log"), Line::Ask(Query::Log(port))) }
-            <span class="wait">{ button(wait, Line::Step(Step::Run(WAIT))) }</span>
+        <p class="cluster-actions">
+            <span>{ t!("Click a server to ask it, or to change it.") }</span>
+            if is_cluster {
+                { button("add-node", t!("Add a server"), nodes.add_server()) }
+                { button("balance", t!("Balance the slots"), Vec::from_iter(nodes.rebalance())) }
+            }
+            { button("wait", wait, vec![Step::Run(WAIT).to_string()]) }
         </p>
     }
 }
 
-fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<MouseEvent>) -> Html {
+fn card(node: &KnownNode, now: SimDuration, is_open: bool, onclick: Callback<MouseEvent>) -> Html {
     let age = |seen_at: SimDuration| {
         let age = now.saturating_sub(seen_at);
         html! {
@@ -117,7 +117,7 @@ fn card(node: &KnownNode, now: SimDuration, is_asked: bool, onclick: Callback<Mo
     );
     html! {
         <button {class} type="button" data-port={node.port.to_string()} {onclick}
-            aria-pressed={is_asked.to_string()}>
+            aria-haspopup="menu" aria-expanded={is_open.to_string()}>
             <b>{ node.port }</b>
             if is_unasked { <span class="seen">{ t!("not asked yet") }</span> }
             { for node.surprises.iter().map(surprise) }

@@ -8,6 +8,7 @@ use hashslot_core::view::scene::ClientRole;
 use yew::prelude::*;
 
 use super::gestures::Nodes;
+use super::queue::{Job, use_queue};
 use super::{Form, perform};
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
@@ -26,6 +27,7 @@ pub struct Props {
 #[derive(Clone)]
 enum Click {
     Run(String),
+    Queue(Callback<Job>, Job),
     Dispatch(Action),
     Look(RequestKind),
 }
@@ -33,6 +35,7 @@ enum Click {
 #[component]
 pub fn SandboxColumn(props: &Props) -> Html {
     let client = use_lab_client();
+    let (queue, is_waiting) = use_queue(&props.shown);
     let shown = &*props.shown;
     let Some(sandbox) = &shown.sandbox else { return Html::default() };
     let undo = sandbox.log.last().map(|last| {
@@ -45,8 +48,8 @@ pub fn SandboxColumn(props: &Props) -> Html {
                 { button(&client, "undo", t!("Undo"), undo) }
                 { button(&client, "new", t!("New ..."), Some(open(Form::New))) }
             </header>
-            <p class="dim" id="next-step">{ advice(Nodes(shown)) }</p>
-            <div class="actions">{ actions(shown, sandbox, &client) }</div>
+            <p class="dim" id="next-step">{ advice(Nodes(shown), is_waiting) }</p>
+            <div class="actions">{ actions(shown, sandbox, &queue, &client) }</div>
             { status(shown, sandbox, &client) }
         </main>
     }
@@ -67,15 +70,17 @@ fn handler(client: &LabClient, click: Option<Click>) -> Callback<MouseEvent> {
     let client = client.clone();
     Callback::from(move |_| match click.clone() {
         Some(Click::Run(line)) => perform(&client, line),
+        Some(Click::Queue(queue, job)) => queue.emit(job),
         Some(Click::Dispatch(action)) => client.dispatch(action),
         Some(Click::Look(request)) => client.look(request),
         None => {}
     })
 }
 
-fn advice(nodes: Nodes) -> String {
+fn advice(nodes: Nodes, is_waiting: bool) -> String {
     let has_members = nodes.0.ports.iter().any(|&port| !nodes.is_stranger(port));
     match (has_members, nodes.strangers().len()) {
+        _ if is_waiting => t!("Your click waits until redis-cli has finished and the nodes agree."),
         _ if !nodes.is_cluster() => t!("Click a server to change its role, or to break it."),
         (false, ..CREATE_MIN) => t!("A cluster needs at least three nodes. Add some."),
         (false, _) => t!("These nodes do not know each other. Make a cluster of them."),
@@ -84,25 +89,29 @@ fn advice(nodes: Nodes) -> String {
     }
 }
 
-fn actions(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html {
+fn actions(
+    shown: &ViewState,
+    sandbox: &SandboxState,
+    queue: &Callback<Job>,
+    client: &LabClient,
+) -> Html {
     let nodes = Nodes(shown);
     let is_free = shown.redis_cli.work.is_none();
     let has_servers = !nodes.members().is_empty() || !nodes.strangers().is_empty();
     let with_servers = |form| has_servers.then(|| open(form));
-    let add = Click::Run(nodes.add(sandbox.free_port));
+    let queued = |job| Some(Click::Queue(queue.clone(), job));
     let can_create = is_free && nodes.strangers().len() >= CREATE_MIN;
     let has_open_slots = shown.scene.nodes.iter().any(|node| !node.keys.open.is_empty());
-    let manage = |line: Option<String>| line.filter(|_| is_free).map(Click::Run);
     let (id, text, click) = match nodes.owners().is_empty() {
         true => ("create", t!("Create a cluster ..."), can_create.then(|| open(Form::Create))),
         false if has_open_slots && is_free => {
-            ("fix", t!("Run fix (can lose keys)"), manage(nodes.fix()))
+            ("fix", t!("Run fix (can lose keys)"), nodes.fix().map(Click::Run))
         }
-        false => ("balance", t!("Balance the slots"), manage(nodes.rebalance())),
+        false => ("balance", t!("Balance the slots"), queued(Job::Balance)),
     };
     html! {
         <>
-            { button(client, "add-node", t!("Add a node"), Some(add)) }
+            { button(client, "add-node", t!("Add a server"), queued(Job::AddServer)) }
             if nodes.is_cluster() { { button(client, id, text, click) } }
             { button(client, "write", t!("Write a key ..."), with_servers(Form::Write)) }
             { button(client, "setting", t!("Settings ..."), with_servers(Form::Setting(None))) }

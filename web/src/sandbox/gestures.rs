@@ -4,9 +4,14 @@ use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 use hashslot_core::base::{Slot, SlotRange, push_quoted};
+use hashslot_core::lab::incident::{Contact, KnownNode};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
+use crate::incident;
 use crate::lab::ViewState;
+
+/// The port of a first node.
+const FIRST_PORT: u16 = 7000;
 
 /// The displayed nodes, as the subjects of commands.
 #[derive(Clone, Copy)]
@@ -53,7 +58,7 @@ impl<'a> Nodes<'a> {
     }
 
     /// The address at which a node listens.
-    fn address(self, node: u16) -> SocketAddrV4 {
+    pub fn address(self, node: u16) -> SocketAddrV4 {
         let known = self.0.scene.location(node).and_then(|location| location.address.parse().ok());
         known.unwrap_or(SocketAddrV4::new(Ipv4Addr::LOCALHOST, node))
     }
@@ -72,7 +77,8 @@ impl<'a> Nodes<'a> {
     }
 
     /// Starts an empty node. If the nodes have IP addresses of their own, it gets the next one.
-    pub fn add(self, node: u16) -> String {
+    pub fn add(self) -> String {
+        let node = self.free_port();
         let addresses = self.0.ports.iter().map(|&port| self.address(port));
         match addresses.filter(|address| !address.ip().is_loopback()).max() {
             Some(last) => {
@@ -85,6 +91,10 @@ impl<'a> Nodes<'a> {
 
     /// The address of a member other than `except`, through which redis-cli finds the cluster.
     fn seed(self, except: Option<u16>) -> Option<SocketAddrV4> {
+        if let Some(incident) = incident::open_in(self.0) {
+            let best = incident.nodes.iter().min_by_key(|node| doubt(node))?;
+            return Some(self.address(best.port));
+        }
         let mut candidates = self.owners().into_iter().chain(self.members());
         candidates.find(|&port| Some(port) != except).map(|port| self.address(port))
     }
@@ -99,24 +109,28 @@ impl<'a> Nodes<'a> {
         Some(manage(&format!("add-node {} {}", self.address(node), self.seed(None)?)))
     }
 
-    fn free_port(self) -> Option<u16> {
-        self.0.ports.last()?.checked_add(1)
+    fn free_port(self) -> u16 {
+        let next = self.0.ports.last().map_or(FIRST_PORT, |last| last.saturating_add(1));
+        self.0.sandbox.as_ref().map_or(next, |sandbox| sandbox.free_port)
     }
 
-    /// Starts a node, and lets it join without slots.
-    pub fn add_master(self) -> Option<Vec<String>> {
-        let node = self.free_port()?;
-        Some(vec![self.add(node), self.join(node)?])
+    /// Starts a node. If there is a cluster, the node joins it without slots.
+    pub fn add_server(self) -> Vec<String> {
+        let has_cluster = !self.owners().is_empty() || incident::open_in(self.0).is_some();
+        [self.add()]
+            .into_iter()
+            .chain(self.join(self.free_port()).filter(|_| has_cluster))
+            .collect()
     }
 
     /// Starts a node, and lets it join as a replica of `master`.
-    pub fn add_replica(self, master: u16) -> Option<Vec<String>> {
-        let node = self.free_port()?;
-        Some(vec![self.add(node), self.join_as_replica(node, master)?])
+    pub fn add_replica(self, master: u16) -> Vec<String> {
+        vec![self.add(), self.join_as_replica(self.free_port(), master)]
     }
 
-    fn join_as_replica(self, node: u16, master: u16) -> Option<String> {
-        Some(format!("{} --cluster-slave --cluster-master-id <id {master}>", self.join(node)?))
+    fn join_as_replica(self, node: u16, master: u16) -> String {
+        let (new, known) = (self.address(node), self.address(master));
+        manage(&format!("add-node {new} {known} --cluster-slave --cluster-master-id <id {master}>"))
     }
 
     /// Sets a slot to IMPORTING and MIGRATING.
@@ -169,15 +183,15 @@ impl<'a> Nodes<'a> {
     }
 
     /// Makes `node` a replica of `master`, in whatever way its state needs.
-    pub fn replicate(self, node: u16, master: u16) -> Option<String> {
-        Some(match (self.is_cluster(), self.is_stranger(node)) {
+    pub fn replicate(self, node: u16, master: u16) -> String {
+        match (self.is_cluster(), self.is_stranger(node)) {
             (false, _) => {
                 let master = self.address(master);
                 self.send(node, &format!("REPLICAOF {} {}", master.ip(), master.port()))
             }
             (true, false) => self.send(node, &format!("CLUSTER REPLICATE <id {master}>")),
-            (true, true) => self.join_as_replica(node, master)?,
-        })
+            (true, true) => self.join_as_replica(node, master),
+        }
     }
 
     /// Moves the lowest `count` slots of `source`.
@@ -232,6 +246,16 @@ impl<'a> Nodes<'a> {
             None => Some(manage(&format!("call {} {command}", self.seed(None)?))),
         }
     }
+}
+
+/// Ranks a node of an incident by how likely it is not to answer, as far as the learner knows.
+fn doubt(node: &KnownNode) -> (u8, usize) {
+    let contact = match node.contact.as_ref().map(|contact| &contact.value) {
+        Some(Contact::Answers | Contact::Error(_)) => 0,
+        None => 1,
+        Some(_) => 2,
+    };
+    (contact, node.surprises.len())
 }
 
 fn manage(arguments: &str) -> String {

@@ -5,6 +5,9 @@ mod column;
 mod form;
 pub mod gestures;
 mod questions;
+mod queue;
+
+use std::collections::VecDeque;
 
 pub use clock::use_sandbox_clock;
 pub use column::SandboxColumn;
@@ -12,30 +15,62 @@ pub use form::FormSheet;
 use gloo::timers::callback::Timeout;
 use hashslot_core::lab::level::LevelRequest;
 pub use questions::Form;
+use yew::Callback;
 
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::{Action, Activity};
+use crate::model::{Action, Activity, TerminalInput};
+
+/// The most lines of a gesture's output that the terminal shows. A reshard prints thousands.
+const ECHOED_MAX: usize = 60;
 
 /// Runs a script line. A rejection is shown in the status line.
 pub fn perform(client: &LabClient, line: String) {
+    perform_in_turn(client, [line].into(), Callback::noop());
+}
+
+/// Runs script lines until one is rejected, and then calls `on_end`.
+fn perform_in_turn(client: &LabClient, mut lines: VecDeque<String>, on_end: Callback<()>) {
+    let Some(line) = lines.pop_front() else { return on_end.emit(()) };
     let handle = client.clone();
-    client.act_then(RequestKind::Do { line }, move |answer| {
-        if let Some(why) = refusal(answer) {
-            // Deferred, because the state update that follows would clear the message.
-            Timeout::new(0, move || handle.dispatch(Action::Status(why.into()))).forget();
-        }
+    client.act_then(RequestKind::Do { line: line.clone() }, move |answer| {
+        echo(&handle, vec![line], answer);
+        let Some(why) = refusal(answer) else {
+            if !lines.is_empty() {
+                handle.fetch(RequestKind::CatchUp, drop);
+            }
+            return perform_in_turn(&handle, lines, on_end);
+        };
+        on_end.emit(());
+        // Deferred, because the state update that follows would clear the message.
+        Timeout::new(0, move || handle.dispatch(Action::Status(why.into()))).forget();
     });
 }
 
 /// Runs the script lines of one gesture. A level takes them as one action.
 pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
     match Activity::of(shown) {
-        Activity::Level(_) => client.act(RequestKind::Level(LevelRequest::Act(lines))),
+        Activity::Level(_) => {
+            let handle = client.clone();
+            let request = RequestKind::Level(LevelRequest::Act(lines.clone()));
+            client.act_then(request, move |answer| echo(&handle, lines, answer));
+        }
+        Activity::Incident(incident) if incident.is_open() => {
+            client.dispatch(Action::Terminal(TerminalInput::Run { node: None, lines }));
+        }
         Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => {
-            lines.into_iter().for_each(|line| perform(client, line))
+            perform_in_turn(client, lines.into(), Callback::noop());
         }
     }
+}
+
+/// Shows the lines of a gesture in the terminal, with the end of their output.
+fn echo(client: &LabClient, lines: Vec<String>, answer: &ResponseKind) {
+    let ResponseKind::Did { printed, .. } = answer else { return };
+    let omitted = printed.len().saturating_sub(ECHOED_MAX);
+    let gap = (omitted > 0).then(|| "\u{2026}".to_owned());
+    let printed = gap.into_iter().chain(printed[omitted..].iter().cloned()).collect();
+    client.dispatch(Action::Terminal(TerminalInput::Echo { lines, printed }));
 }
 
 /// The reason why a script line was rejected; `None` if it ran.

@@ -18,6 +18,7 @@ pub enum Form {
     /// Moves slots of this master; `count` is the initial number, if the user has pointed at one.
     Move {
         source: u16,
+        target: Option<u16>,
         count: Option<u32>,
     },
     Write,
@@ -169,7 +170,7 @@ impl Form {
                 let counts = (0..=most).map(Choice::verbatim).collect();
                 vec![choice("each", t!("Replicas of each"), counts, Some(most.min(1).to_string()))]
             }
-            Form::Move { source, count } => {
+            Form::Move { source, target, count } => {
                 let from = choice(
                     "from",
                     t!(context "source node": "From"),
@@ -179,11 +180,12 @@ impl Form {
                 let mut targets = nodes.masters();
                 targets.retain(|port| port.to_string() != from.value);
                 let size = |port: u16| nodes.find(port).map_or(0, |node| slot_count(&node.slots));
-                let smallest = targets.iter().min_by_key(|&&port| size(port)).map(u16::to_string);
+                let smallest = targets.iter().copied().min_by_key(|&port| size(port));
+                let target = target.or(smallest).map(|port| port.to_string());
                 let count = count.unwrap_or(size(source).min(1_000));
                 vec![
                     from,
-                    choice("to", t!("To"), ports(targets), smallest),
+                    choice("to", t!("To"), ports(targets), target),
                     number("count", t!(context "count": "Slots"), count),
                 ]
             }

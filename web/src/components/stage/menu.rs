@@ -6,13 +6,12 @@
 
 use gloo::utils::{document, window};
 use hashslot_message::Message;
-use hashslot_stage::geometry::Rect;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::measure::focus;
-use super::menu_items::{Item, MenuAction};
+use super::menu_items::{Item, MenuAction, MenuKind};
 use crate::locale::render;
 
 #[derive(Properties, PartialEq)]
@@ -20,8 +19,8 @@ pub struct Props {
     pub title: AttrValue,
     pub facts: Vec<(Message, Message)>,
     pub items: Vec<Item>,
-    /// The area on the stage that the menu belongs to.
-    pub anchor: Rect,
+    /// The node beside whose card the menu is placed.
+    pub port: u16,
     pub on_pick: Callback<MenuAction>,
     pub on_close: Callback<()>,
 }
@@ -31,13 +30,19 @@ pub fn Menu(props: &Props) -> Html {
     let menu = use_node_ref();
     {
         let menu = menu.clone();
-        let anchor = props.anchor;
+        let port = props.port;
         use_effect_with(props.title.clone(), move |_| {
-            place(&menu, anchor);
+            place(&menu, port);
             focus(menu.cast(), "[role=menuitem]");
         });
     }
-    let close = props.on_close.reform(|_: MouseEvent| ());
+    let close = {
+        let (on_pick, on_close, port) = (props.on_pick.clone(), props.on_close.clone(), props.port);
+        move |event: MouseEvent| match card_below(&event).filter(|&other| other != port) {
+            Some(other) => on_pick.emit(MenuAction::Open(MenuKind::Node(other))),
+            None => on_close.emit(()),
+        }
+    };
     let onkeydown = {
         let (menu, on_close) = (menu.clone(), props.on_close.clone());
         Callback::from(move |event: KeyboardEvent| {
@@ -62,8 +67,9 @@ pub fn Menu(props: &Props) -> Html {
         let onclick = props.on_pick.reform(move |_: MouseEvent| action.clone());
         let class = classes!(item.is_first.then_some("first"));
         html! {
-            <button type="button" role="menuitem" tabindex="-1" {class} {onclick}>
-                { render(&item.text) }
+            <button type="button" role="menuitem" tabindex="-1" {class} {onclick}
+                data-command={item.command.clone()}>
+                <span>{ render(&item.text) }</span>
             </button>
         }
     };
@@ -81,6 +87,20 @@ pub fn Menu(props: &Props) -> Html {
             </div>
         </>
     }
+}
+
+/// The card of a node, in the picture or in an incident.
+const CARD: &str = ".stage :is(.node, .known)";
+
+pub fn card_selector(port: u16) -> String {
+    format!("{CARD}[data-port='{port}']")
+}
+
+/// The node whose card is under the backdrop at a click.
+fn card_below(event: &MouseEvent) -> Option<u16> {
+    let below = document().elements_from_point(event.client_x() as f32, event.client_y() as f32);
+    let card = below.iter().find_map(|found| found.dyn_ref::<Element>()?.closest(CARD).ok()?)?;
+    card.get_attribute("data-port")?.parse().ok()
 }
 
 /// Moves the focus to another item; `to` maps the current index and the item count to the new
@@ -107,23 +127,22 @@ const MARGIN: f64 = 8.0;
 const NARROW: f64 = 760.0;
 
 /// Positions the menu to the right of its anchor, or else to the left, within the viewport.
-fn place(menu: &NodeRef, anchor: Rect) {
+fn place(menu: &NodeRef, port: u16) {
     let Some(menu) = menu.cast::<HtmlElement>() else { return };
     let number =
         |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|number| number.as_f64());
     let page = number(window().inner_width()).zip(number(window().inner_height()));
     let Some((page_width, page_height)) = page.filter(|(width, _)| *width > NARROW) else { return };
-    let Some(stage) = menu.closest(".stage").ok().flatten() else { return };
-    let stage = stage.get_bounding_client_rect();
-    let anchor = anchor.moved(stage.left(), stage.top());
+    let Ok(Some(card)) = document().query_selector(&card_selector(port)) else { return };
+    let anchor = card.get_bounding_client_rect();
     let (width, height) = (f64::from(menu.offset_width()), f64::from(menu.offset_height()));
-    let right = anchor.right + MARGIN;
+    let right = anchor.right() + MARGIN;
     let left = match right + width + MARGIN <= page_width {
         true => right,
-        false => anchor.left - MARGIN - width,
+        false => anchor.left() - MARGIN - width,
     };
     let left = left.min(page_width - width - MARGIN).max(MARGIN);
-    let top = anchor.top.min(page_height - height - MARGIN).max(MARGIN);
+    let top = anchor.top().min(page_height - height - MARGIN).max(MARGIN);
     for (name, value) in [("left", left), ("top", top)] {
         // If this fails, the menu stays in the corner, where it is still usable.
         menu.style().set_property(name, &format!("{value:.0}px")).ok();

@@ -4,9 +4,11 @@
 //! a process's actual state are offered. When the stage shows one node's view, that state is hidden
 //! and all actions are offered; the lab rejects an impossible one with a reason.
 
+use hashslot_core::lesson::Gesture;
 use hashslot_core::view::{ProcessStatus, Stage};
 use hashslot_message::{Arg, Message, message};
 
+use super::gesture_items::{simple, type_command};
 use super::role_items;
 use crate::lab::ViewState;
 use crate::model::Activity;
@@ -23,16 +25,35 @@ pub enum MenuKind {
     Masters(u16),
     /// The list of machines to which a node can move.
     Machines(u16),
+    /// The numbers of slots that a level lets one master give to another.
+    Slots(u16, u16),
+}
+
+impl MenuKind {
+    /// The node on which the menu was opened.
+    pub fn node(self) -> u16 {
+        use MenuKind::*;
+        let (Node(port)
+        | Peers(port)
+        | Link(port, _)
+        | Masters(port)
+        | Machines(port)
+        | Slots(port, _)) = self;
+        port
+    }
 }
 
 /// The action of a menu item.
 #[derive(Clone, Debug, PartialEq)]
 pub enum MenuAction {
-    Line(String),
     /// The lines of one gesture.
     Lines(Vec<String>),
     See(Option<u16>),
     Why(u16),
+    /// Connects the terminal to a node.
+    Connect(u16),
+    /// Chooses this option of the open prediction.
+    Pick(usize),
     Open(MenuKind),
     Form(Form),
 }
@@ -42,6 +63,8 @@ pub struct Item {
     pub text: Message,
     /// The text on a narrow card, where a level shows the item as an invitation to click.
     pub short: Option<Message>,
+    /// The Redis command that the item sends.
+    pub command: Option<String>,
     pub action: MenuAction,
     /// Whether the item starts a new section of the menu.
     pub is_first: bool,
@@ -52,21 +75,26 @@ impl Item {
     pub fn or(self, short: Message) -> Item {
         Item { short: Some(short), ..self }
     }
+
+    /// Names the Redis command that the item sends.
+    pub fn by(self, command: &str) -> Item {
+        Item { command: Some(command.to_owned()), ..self }
+    }
 }
 
 pub fn item(text: Message, action: MenuAction) -> Item {
-    Item { text, short: None, action, is_first: false }
+    Item { text, short: None, command: None, action, is_first: false }
 }
 
 pub fn line(text: Message, line: String) -> Item {
-    item(text, MenuAction::Line(line))
+    lines(text, vec![line])
 }
 
 pub fn lines(text: Message, lines: Vec<String>) -> Item {
     item(text, MenuAction::Lines(lines))
 }
 
-fn section(mut part: Vec<Item>) -> Vec<Item> {
+pub fn section(mut part: Vec<Item>) -> Vec<Item> {
     if let Some(item) = part.first_mut() {
         item.is_first = true;
     }
@@ -89,37 +117,34 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     views.push(item(message!("Why is it in this state?"), MenuAction::Why(port)));
     let mut network = Vec::new();
     if ports.len() > 1 {
-        network.push(line(message!("Cut off from all"), partition(&[port], ports)));
+        network.extend(simple(Gesture::CutOff, partition(&[port], ports)));
         network.push(item(
             message!("Links of {node} ...", node),
             MenuAction::Open(MenuKind::Peers(port)),
         ));
     }
-    if !Activity::of(shown).is_sandbox() {
-        let free = ports.iter().max().map_or(7000, |last| last.saturating_add(1));
-        network.push(line(
-            message!("Add a node, {node}", node = Arg::Node(free)),
-            format!("$ add node {free}"),
-        ));
-    }
     let process = [of_process(truth, port), role_items::rare_faults(shown, port)].concat();
-    let (roles, keys) = (role_items::of_node(shown, port), role_items::of_keys(shown, port));
-    [roles, keys, views, process, of_location(shown, port), network].map(section).concat()
+    let commands = [vec![type_command(port)], role_items::of_keys(shown, port)].concat();
+    let (roles, cluster) = (role_items::of_node(shown, port), role_items::of_cluster(shown));
+    [roles, process, commands, views, of_location(shown, port), network, cluster]
+        .map(section)
+        .concat()
 }
 
 /// The items that change a process in the state `truth`; all of them if its state is not known.
 fn of_process(truth: Option<ProcessStatus>, port: u16) -> Vec<Item> {
-    let step = |text, verb| line(text, format!("$ {verb} {port}"));
-    let (kill, crash) =
-        (step(message!("Stop process"), "kill"), step(message!("Power off"), "crash"));
+    let step = |text, verb| Some(line(text, format!("$ {verb} {port}")));
+    let kill = simple(Gesture::Stop, format!("$ kill {port}"));
+    let restart = simple(Gesture::Start, format!("$ restart {port}"));
+    let crash = step(message!("Power off"), "crash");
     let (pause, resume) = (step(message!("Pause"), "pause"), step(message!("Resume"), "resume"));
-    let restart = step(message!("Restart"), "restart");
-    match truth {
+    let items = match truth {
         Some(ProcessStatus::Running) => vec![kill, crash, pause],
         Some(ProcessStatus::Paused) => vec![resume, kill, crash],
         Some(ProcessStatus::Gone) => vec![restart],
         None => vec![kill, crash, restart, pause, resume],
-    }
+    };
+    items.into_iter().flatten().collect()
 }
 
 /// The faults of a node's machine and zone. The node's own "Power off" takes its machine.
@@ -231,10 +256,10 @@ mod tests {
 
     fn lines(items: &[Item]) -> Vec<String> {
         let line = |item: &Item| match &item.action {
-            MenuAction::Line(line) => Some(line.clone()),
+            MenuAction::Lines(lines) => Some(lines.clone()),
             _ => None,
         };
-        items.iter().filter_map(line).collect()
+        items.iter().filter_map(line).flatten().collect()
     }
 
     #[test]
@@ -260,7 +285,7 @@ mod tests {
         let (mut shown, _) = shown(3, 1, &["$ kill 7001", "$ pause 7002"]);
         let offered = |stage: &Stage, port| {
             let all = lines(&of_node(&ViewState { stage: stage.clone(), ..shown.clone() }, port));
-            let verbs = all.iter().filter(|line| line.ends_with(&port.to_string()));
+            let verbs = all.iter().filter(|line| line.ends_with(&format!(" {port}")));
             let verb = |line: &String| line.split(' ').nth(1).unwrap_or_default().to_owned();
             verbs.map(verb).collect::<Vec<String>>()
         };

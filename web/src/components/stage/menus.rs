@@ -1,81 +1,107 @@
 //! The stage's open context menu: builds its items and performs the chosen action.
 //!
-//! The menu of a node leads to its links, so that links need no tab stops of their own.
+//! A click on a node opens its menu in every activity, and never acts by itself. The menu leads to
+//! the node's links, so that links need no tab stops of their own.
 
 use std::rc::Rc;
 
 use gloo::utils::document;
-use hashslot_message::Arg;
-use hashslot_stage::Layout;
+use hashslot_message::{Arg, Message, message};
 use yew::prelude::*;
 
+use super::gesture_items::type_command;
 use super::measure::focus;
-use super::menu::Menu;
-use super::menu_items::{self, Item, MenuAction, MenuKind};
-use super::{node_facts, role_items};
+use super::menu::{Menu, card_selector};
+use super::menu_items::{self, Item, MenuAction, MenuKind, item, section};
+use super::offers::{self, Offers};
+use super::{incident_items, node_facts, role_items};
 use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::t;
-use crate::model::{Action, Sheet};
-use crate::sandbox;
+use crate::model::{Action, Sheet, TerminalInput};
+use crate::sandbox::gestures::Nodes;
+use crate::{incident, sandbox};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub which: MenuKind,
     pub shown: Rc<ViewState>,
-    pub layout: Rc<Layout>,
-    /// The items that a level offers on the node, in place of its usual menu.
-    pub offered: Option<Vec<Item>>,
+    /// Whether the nodes run in cluster mode.
+    pub is_cluster: bool,
+    /// The moves of a level, which replace the usual items.
+    #[prop_or_default]
+    pub offers: Option<Offers>,
+    /// The option of the open prediction that names the node.
+    #[prop_or_default]
+    pub option: Option<usize>,
     pub on_open: Callback<Option<MenuKind>>,
+}
+
+/// The properties and items of a node's menu.
+fn of_node(props: &Props, port: u16) -> (Vec<(Message, Message)>, Vec<Item>) {
+    let shown = &*props.shown;
+    let items = if let Some(option) = props.option {
+        vec![item(message!("Choose it as my answer"), MenuAction::Pick(option))]
+    } else if let Some(offers) = &props.offers {
+        [offers.of_node(port), &section(vec![type_command(port)])].concat()
+    } else if let Some(incident) = incident::open_in(shown) {
+        incident_items::of_node(Nodes(shown), incident, port, props.is_cluster)
+    } else {
+        let node = shown.stage.nodes.iter().find(|node| node.port == port);
+        let facts = node.map_or_else(Vec::new, |node| node_facts::facts(&shown.stage, node));
+        return (facts, menu_items::of_node(shown, port));
+    };
+    (Vec::new(), items)
 }
 
 /// Renders the open context menu.
 #[component]
 pub fn OpenMenu(props: &Props) -> Html {
     let client = use_lab_client();
-    let Props { which, shown, layout, offered, on_open } = props;
-    let (stage, ports) = (&shown.stage, &shown.ports);
-    let node = |port: u16| stage.nodes.iter().find(|node| node.port == port);
-    let (title, facts, items, back) = match *which {
-        MenuKind::Node(port) if offered.is_some() => {
-            (port.to_string(), Vec::new(), offered.clone().unwrap_or_default(), port)
+    let Props { which, shown, on_open, .. } = props;
+    let (port, node) = (which.node(), Arg::Node(which.node()));
+    // A level offers its moves at the present. The day is not skipped, since no move follows it.
+    let is_behind = shown.level.as_ref().is_some_and(|level| !level.is_day && !shown.is_caught_up);
+    use_effect_with((is_behind, client.clone()), |(is_behind, client)| {
+        if *is_behind {
+            client.look(RequestKind::CatchUp);
         }
-        MenuKind::Machines(port) => (
-            t!("Machine of {node}", node = Arg::Node(port)),
-            Vec::new(),
-            role_items::places(shown, port),
-            port,
+    });
+    if is_behind {
+        return Html::default();
+    }
+    let mut facts = Vec::new();
+    let (title, items) = match *which {
+        MenuKind::Node(_) => {
+            let items;
+            (facts, items) = of_node(props, port);
+            (port.to_string(), items)
+        }
+        MenuKind::Machines(_) => (t!("Machine of {node}", node), role_items::places(shown, port)),
+        MenuKind::Masters(_) => {
+            let items = match incident::open_in(shown) {
+                Some(incident) => incident_items::of_masters(incident, port),
+                None => role_items::of_masters(shown, port),
+            };
+            (t!("{node} becomes a replica of", node), items)
+        }
+        MenuKind::Peers(_) => {
+            (t!("Links of {node}", node), menu_items::of_peers(&shown.ports, port))
+        }
+        MenuKind::Link(_, other) => (
+            t!("{one} and {other}", one = node, other = Arg::Node(other)),
+            menu_items::of_link(&shown.stage, port, other),
         ),
-        MenuKind::Node(port) => {
-            let facts = node(port).map_or_else(Vec::new, |node| node_facts::facts(stage, node));
-            (port.to_string(), facts, menu_items::of_node(shown, port), port)
-        }
-        MenuKind::Masters(port) => {
-            let items = role_items::of_masters(shown, port);
-            (t!("{node} becomes a replica of", node = Arg::Node(port)), Vec::new(), items, port)
-        }
-        MenuKind::Peers(port) => (
-            t!("Links of {node}", node = Arg::Node(port)),
-            Vec::new(),
-            menu_items::of_peers(ports, port),
-            port,
+        MenuKind::Slots(_, target) => (
+            t!("{node} gives {target}", node, target = Arg::Node(target)),
+            offers::sizes(shown, port, target),
         ),
-        MenuKind::Link(one, other) => {
-            let items = menu_items::of_link(stage, one, other);
-            (
-                t!("{one} and {other}", one = Arg::Node(one), other = Arg::Node(other)),
-                Vec::new(),
-                items,
-                one,
-            )
-        }
     };
-    let anchor = layout.area(back).unwrap_or_default();
     let close = {
         let on_open = on_open.clone();
         move || {
             on_open.emit(None);
-            focus_node(back);
+            focus_node(port);
         }
     };
     let on_close = {
@@ -88,26 +114,31 @@ pub fn OpenMenu(props: &Props) -> Html {
             MenuAction::Open(which) => on_open.emit(Some(which)),
             action => {
                 close();
-                perform(&client, &shown, action);
+                perform(&client, &shown, port, action);
             }
         })
     };
-    html! { <Menu title={title} {facts} {items} {anchor} {on_pick} {on_close} /> }
+    html! { <Menu {title} {facts} {items} {port} {on_pick} {on_close} /> }
 }
 
 /// Performs a menu action. A rejection is shown in the status line.
-pub fn perform(client: &LabClient, shown: &ViewState, action: MenuAction) {
+fn perform(client: &LabClient, shown: &ViewState, port: u16, action: MenuAction) {
     match action {
-        MenuAction::Line(line) => sandbox::perform(client, line),
+        // An incident has only the terminal to show a reply, and the next line goes to this node.
+        MenuAction::Lines(lines) if incident::open_in(shown).is_some() => {
+            client.dispatch(Action::Terminal(TerminalInput::Run { node: Some(port), lines }));
+        }
         MenuAction::Lines(lines) => sandbox::perform_all(client, shown, lines),
         MenuAction::Form(form) => client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form)))),
         MenuAction::See(by) => client.look(RequestKind::See { by }),
         MenuAction::Why(node) => client.look(RequestKind::Diagnose { node }),
+        MenuAction::Connect(node) => client.dispatch(Action::Connect(Some(node))),
+        MenuAction::Pick(option) => client.dispatch(Action::Pick(option)),
         MenuAction::Open(_) => {}
     }
 }
 
 /// Focuses a node of the stage.
 pub fn focus_node(port: u16) {
-    focus(document().document_element(), &format!("#stage .node[data-port='{port}']"));
+    focus(document().document_element(), &card_selector(port));
 }

@@ -4,6 +4,8 @@
 
 mod canvas;
 mod fonts;
+mod gesture_items;
+mod incident_items;
 mod markup;
 mod measure;
 mod menu;
@@ -33,24 +35,25 @@ use hashslot_core::base::{Layer, Layers, Slot};
 use hashslot_core::lesson::{Block, LookTarget, Predict};
 use hashslot_core::view::scene;
 use hashslot_stage::{
-    Cover, Layout, LayoutPlan, LessonNeeds, Picture, RealNode, Snapshot, Sources, visible_messages,
+    Cover, Layout, LayoutPlan, Picture, RealNode, Snapshot, Sources, StageSetup, visible_messages,
 };
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
 use crate::doctor::Aliases;
-use crate::lab::{Lesson, Redirected, RequestKind, ViewState};
-use crate::lab_client::{LabClient, use_lab_client};
+use crate::lab::{Lesson, Redirected, ViewState};
+use crate::lab_client::use_lab_client;
 use crate::locale::t;
-use crate::model::{Action, Activity, Pace, Playback};
+use crate::model::{Activity, Pace, Playback};
 use crate::polling::live_status;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
 pub use hashslot_stage::duration;
 use markup::Handlers;
 pub use measure::use_size;
-use menu_items::MenuKind;
-use menus::{OpenMenu, focus_node};
+pub use menu_items::MenuKind;
+pub use menus::OpenMenu;
+use menus::focus_node;
 use node_drag::use_node_drag;
 use offers::Offers;
 use placement::PlacementPanel;
@@ -86,15 +89,18 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_splitting = use_state_eq(|| false);
     let sky = use_memo((), |()| Animator::default());
     let identity = props.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
-    let (initial, needs) = *use_memo(identity, |_| {
-        let lesson = props.lesson.as_ref();
-        lesson.map(|lesson| (lesson.layers(), LessonNeeds::of(lesson))).unwrap_or_default()
+    let level_state = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
+    let is_challenge = level_state.is_some_and(|level| level.challenge.is_some());
+    let setup = use_memo((identity, is_challenge), |_| {
+        props.lesson.as_ref().map(|lesson| StageSetup::of(lesson, is_challenge))
     });
+    let setup = (*setup).as_ref();
+    let (initial, needs) = setup.map(|setup| (setup.layers, setup.needs)).unwrap_or_default();
     let layers = props.layers.unwrap_or(initial);
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
     let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_level()) {
-        Some((shown, lesson)) => survival::is_asked_for(lesson, shown),
+        Some((shown, lesson)) => !is_challenge && survival::is_asked_for(lesson, shown),
         None => has_machines,
     };
     let is_judged = has_verdict && props.question.is_none();
@@ -106,8 +112,8 @@ pub fn StagePanel(props: &Props) -> Html {
     let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
     let last_slot = selected.filter(|&(_, at)| Some(at) == actions).map(|(slot, _)| slot);
     let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, last_slot));
-    let plan = found.map(|(shown, lesson)| {
-        LayoutPlan::of(&snapshot(shown), &lesson.front.cluster, needs, layers)
+    let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
+        LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
             .with_survival_panel(has_verdict)
     });
     let layout = use_memo(plan.zip(size), |inputs| {
@@ -115,14 +121,11 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
-    let on_node = use_callback(question.and(found).map(|(shown, _)| shown.lesson.clone()), {
-        let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
-        move |port: u16, question| {
+    let on_node = use_callback((), {
+        let (open, chosen) = (open.setter(), chosen.setter());
+        move |port: u16, ()| {
             chosen.set(Some(port));
-            match question.as_ref().and_then(|state| state.option_naming(port)) {
-                Some(option) => client.dispatch(Action::Pick(option)),
-                None => open.set(Some(MenuKind::Node(port))),
-            }
+            open.set(Some(MenuKind::Node(port)));
         }
     });
     let can_place = |shown: &Rc<ViewState>| match &offers {
@@ -135,14 +138,11 @@ pub fn StagePanel(props: &Props) -> Html {
         let is_splitting = is_splitting.setter();
         move |(), ()| is_splitting.set(true)
     });
+    let flowing = use_mut_ref(Vec::new);
     let painted = use_mut_ref(|| (None::<Rc<ViewState>>, Playback::Paused));
 
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
         return html! { <section class="stage" aria-label={t!("Stage")} ref={root} /> };
-    };
-    let on_node = match offers.clone() {
-        Some(offers) => on_offered_node(offers, shown, &client, open.setter()),
-        None => on_node,
     };
     let on_select = Callback::from(move |slot| selected.set(Some(slot).zip(actions)));
     let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
@@ -151,7 +151,9 @@ pub fn StagePanel(props: &Props) -> Html {
     let level = offers.as_ref().map(Offers::overlay);
     let speaker = shown.now.as_ref().and_then(|entry| entry.actor.port()).map(|port| port.number());
     let staging = (&lesson.front.staging, layers);
+    let caption = crate::level::caption(shown);
     let sources = Sources {
+        caption: caption.as_deref(),
         messages: &arrows(props, shown, layers),
         cover: cover.as_ref(),
         highlights: &props.ringed,
@@ -168,15 +170,15 @@ pub fn StagePanel(props: &Props) -> Html {
     if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
         start_sprites(&sky, shown, &picture, motion, props.pace);
     }
+    if *flowing.borrow() != picture.lanes() {
+        flowing.replace(picture.lanes().to_vec());
+        start_customers(&sky, shown, &picture);
+    }
 
     let drawing = picture.draw(&sources);
     let handlers = Handlers { on_node: Some(on_node), ..Handlers::default() };
     // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
-    let offered = |which| match (which, &offers) {
-        (MenuKind::Node(port), Some(offers)) => Some(offers.of_node(port).to_vec()),
-        _ => None,
-    };
     let placing = node_drag.on_down.is_some().then_some("placing");
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
@@ -189,7 +191,7 @@ pub fn StagePanel(props: &Props) -> Html {
                 { handlers.html(drawing.content) }
             </svg>
             <Canvas sky={(*sky).clone()} size={layout.size} />
-            if last_slot.is_some()
+            if offers.as_ref().is_some_and(|offers| offers.can_move_slots)
                 || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty()
             {
                 <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
@@ -214,8 +216,9 @@ pub fn StagePanel(props: &Props) -> Html {
                 <PlacementPanel shown={shown.clone()} lesson={lesson.clone()} />
             }
             if let Some(which) = *open {
-                <OpenMenu {which} shown={shown.clone()} layout={layout.clone()}
-                    offered={offered(which)}
+                <OpenMenu {which} shown={shown.clone()} offers={offers.clone()}
+                    is_cluster={!lesson.front.cluster.is_standalone}
+                    option={question.and_then(|_| shown.lesson.option_naming(which.node()))}
                     on_open={Callback::from(move |which| open.set(which))} />
             }
         </section>
@@ -260,22 +263,6 @@ fn real_nodes<'a>(aliases: &'a Aliases, shown: &ViewState) -> Vec<RealNode<'a>> 
     shown.stage.nodes.iter().filter_map(|node| real(node.port)).collect()
 }
 
-/// The handler of a click on a node in a level.
-fn on_offered_node(
-    offers: Offers,
-    shown: &Rc<ViewState>,
-    client: &LabClient,
-    open: UseStateSetter<Option<MenuKind>>,
-) -> Callback<u16> {
-    let (shown, client) = (shown.clone(), client.clone());
-    Callback::from(move |port| match offers.of_node(port) {
-        [] if !shown.is_caught_up => client.look(RequestKind::CatchUp),
-        [] => {}
-        [item] if !offers.can_place => menus::perform(&client, &shown, item.action.clone()),
-        _ => open.set(Some(MenuKind::Node(port))),
-    })
-}
-
 fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
     match lesson.blocks.get(block)? {
         Block::Predict(predict) => Some(predict),
@@ -297,11 +284,18 @@ fn start_sprites(
         || Activity::of(shown).is_level()
         || prefers_reduced_motion()
     {
-        return sky.clear();
+        return sky.clear_messages();
     }
     let is_steady = is_live || Activity::of(shown).is_sandbox() || matches!(pace, Pace::Steady(_));
     let length_ms = if is_steady { 100.0 } else { 300.0 };
-    sky.add(sprites::sprites(shown, picture, Animator::now_ms(), length_ms));
+    sky.add_messages(sprites::messages(shown, picture, Animator::now_ms(), length_ms));
+}
+
+/// Sets the shop's latest requests in motion, unless the user prefers reduced motion.
+fn start_customers(sky: &Animator, shown: &ViewState, picture: &Picture) {
+    let lanes = if prefers_reduced_motion() { &[] } else { picture.lanes() };
+    let window = shown.scene.shop.as_ref().map(|shop| shop.window).unwrap_or_default();
+    sky.set_customers(lanes, window, shown.passed.is_some_and(|passed| passed <= window));
 }
 
 fn prefers_reduced_motion() -> bool {

@@ -1,25 +1,29 @@
-//! The gestures that the current task of a level offers on the nodes.
+//! The moves that a level offers on the nodes, as menu items. The lab decides which they are.
 
-use hashslot_core::base::{Slot, quote_arg};
-use hashslot_core::lesson::{Gesture, Task};
-use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
-use hashslot_message::{Message, message, plural};
+use hashslot_core::base::{SLOT_COUNT, Slot, quote_arg};
+use hashslot_core::lesson::Gesture;
+use hashslot_lesson::format::{Move, Object, Play};
+use hashslot_lesson::level::Offer;
+use hashslot_message::{Arg, message, plural};
 use hashslot_stage::{Invitation, LevelOverlay};
 
-use super::menu_items::{Item, lines, partition};
-use super::role_items;
+use super::gesture_items;
+use super::menu_items::{Item, MenuAction, MenuKind, item, lines};
 use super::slot_selection::Selection;
 use crate::lab::{Lesson, ViewState};
 use crate::level::current_task;
-use crate::model::Activity;
+use crate::sandbox::Form;
 use crate::sandbox::gestures::{Nodes, slot_count};
 
 /// The gestures and menu items of a level's current task.
 #[derive(Clone, Default, PartialEq)]
 pub struct Offers {
-    /// The items of each node that has some. A click runs a single one, or else opens a menu.
-    pub nodes: Vec<(u16, Vec<Item>)>,
-    /// The last of the slots that a drag would move, if the task moves slots.
+    /// The menu items of each node.
+    nodes: Vec<(u16, Vec<Item>)>,
+    /// Whether the cards say what to click, as in a tour. A challenge marks nothing.
+    is_guided: bool,
+    pub can_move_slots: bool,
+    /// The last of the slots that a drag would move, if some are selected.
     pub last_slot: Option<Slot>,
     /// Whether nodes can be dragged onto machines.
     pub can_place: bool,
@@ -29,25 +33,28 @@ pub struct Offers {
 impl Offers {
     /// `chosen` is the last slot to move, if the learner has chosen one. `None` outside a level.
     pub fn of(lesson: &Lesson, shown: &ViewState, chosen: Option<Slot>) -> Option<Offers> {
-        if !Activity::of(shown).is_level() {
-            return None;
-        }
+        let is_guided = shown.level.as_ref()?.challenge.is_none();
         let task = current_task(lesson, shown);
-        let mut offers =
-            Offers { hides_slots: task.is_some_and(|task| task.hides_slots), ..Offers::default() };
-        let Some(task) = task.filter(|_| shown.is_caught_up) else { return Some(offers) };
-        offers.can_place = task.tool(Gesture::Place).is_some();
-        offers.last_slot =
-            task.tool(Gesture::MoveSlots).and_then(|_| chosen.or(Selection::suggestion(shown)));
-        let selection = offers.last_slot.and_then(|last| Selection::up_to(shown, last));
-        for node in &shown.stage.nodes {
-            let tools = task.tools.iter().filter(|tool| tool.applies_to(node.port));
-            let items: Vec<Item> = tools
-                .flat_map(|tool| items(tool.gesture, node, (task, shown), selection.as_ref()))
-                .collect();
-            offers.nodes.extend((!items.is_empty()).then_some((node.port, items)));
-        }
-        Some(offers)
+        let has = |gesture| plays(shown).any(|(play, _)| play.gesture == gesture);
+        let can_move_slots = has(Gesture::MoveSlots);
+        let last_slot = chosen.or_else(|| Selection::suggestion(shown).filter(|_| is_guided));
+        let last_slot = last_slot.filter(|_| can_move_slots);
+        let selection = last_slot.and_then(|last| Selection::up_to(shown, last));
+        let of_node = |&port: &u16| {
+            let drop = selection.as_ref().and_then(|selection| drop_item(shown, selection, port));
+            let offered = plays_at(shown, port).filter_map(|(play, offer)| item_of(play, offer));
+            let mut items: Vec<Item> = drop.into_iter().chain(offered).collect();
+            items.dedup();
+            (port, items)
+        };
+        Some(Offers {
+            nodes: shown.ports.iter().map(of_node).collect(),
+            is_guided,
+            can_move_slots,
+            last_slot,
+            can_place: has(Gesture::Place),
+            hides_slots: task.is_some_and(|task| task.hides_slots),
+        })
     }
 
     pub fn of_node(&self, port: u16) -> &[Item] {
@@ -56,85 +63,103 @@ impl Offers {
 
     /// The parts of the offers that the picture shows.
     pub fn overlay(&self) -> LevelOverlay {
-        let invitation = |&(port, ref items): &(u16, Vec<Item>)| match &items[..] {
-            [item] => Invitation { port, label: item.text.clone(), short: item.short.clone() },
-            _ => {
-                Invitation { port, label: message!("Choose ..."), short: Some(message!("Choose")) }
-            }
+        let invitation = |&(port, ref items): &(u16, Vec<Item>)| {
+            let mut moves = items.iter().filter(|item| matches!(item.action, MenuAction::Lines(_)));
+            let (label, short) = match (moves.next()?, moves.next()) {
+                (only, None) => (only.text.clone(), only.short.clone()),
+                _ => (message!("Choose ..."), Some(message!("Choose"))),
+            };
+            Some(Invitation { port, label, short })
         };
-        let nodes = self.nodes.iter().filter(|_| !self.can_place);
-        LevelOverlay { hides_slots: self.hides_slots, invitations: nodes.map(invitation).collect() }
+        let nodes = self.nodes.iter().filter(|_| self.is_guided && !self.can_place);
+        let invitations = nodes.filter_map(invitation).collect();
+        LevelOverlay { hides_slots: self.hides_slots, invitations }
     }
 }
 
-fn items(
-    gesture: Gesture,
-    node: &NodeOnStage,
-    (task, shown): (&Task, &ViewState),
-    selection: Option<&Selection>,
-) -> Vec<Item> {
-    let (nodes, port) = (Nodes(shown), node.port);
-    let line = |text: Message, line: String| lines(text, vec![line]);
-    let machine = shown.scene.location(port).and_then(|location| location.machine.as_ref());
-    let is_cut = shown.stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
-    let item = match (gesture, node.role) {
-        (Gesture::Start, _) if node.truth == ProcessStatus::Gone => {
-            Some(line(message!(context "node": "Start"), format!("$ restart {port}")))
-        }
-        (Gesture::PowerOn, _) if node.truth == ProcessStatus::Gone => {
-            let first = shown.scene.locations.iter().find(|at| at.machine.as_ref() == machine);
-            machine.filter(|_| first.is_some_and(|at| at.port == port)).map(|name| {
-                line(message!("Switch {name} on", name), format!("$ restore machine {name}"))
-                    .or(message!("Switch"))
-            })
-        }
-        _ if node.truth == ProcessStatus::Gone => None,
-        (Gesture::Stop, _) => Some(line(message!("Stop"), format!("$ kill {port}"))),
-        (Gesture::PowerOff, RoleOnStage::Master) => machine.map(|name| {
-            line(message!("Switch {name} off", name), format!("$ crash machine {name}"))
-                .or(message!("Switch"))
-        }),
-        (Gesture::AddReplica, RoleOnStage::Master) => nodes
-            .add_replica(port)
-            .map(|steps| lines(message!("Add a replica"), steps).or(message!("+ Replica"))),
-        (Gesture::CutLink, RoleOnStage::Replica { of: Some(master) }) if !is_cut => Some(
-            line(message!("Cut the link"), format!("$ cut {master} <-> {port}"))
-                .or(message!("Cut")),
-        ),
-        (Gesture::CutOff, _) if !is_cut => {
-            Some(line(message!("Cut off"), partition(&[port], &shown.ports)).or(message!("Cut")))
-        }
-        (Gesture::FailOver, RoleOnStage::Replica { .. }) => Some(
-            line(message!("Take over"), format!("{port}> CLUSTER FAILOVER")).or(message!("Take")),
-        ),
-        (Gesture::Ask, _) => shown.level.as_ref().and_then(|level| {
-            let words: Vec<String> =
-                task.question(&level.met)?.iter().map(|word| quote_arg(word)).collect();
-            let (text, short) = match (&words[..], shown.scene.focus.first()) {
-                (_, Some(key)) => (message!("Ask for {key}", key = key.name), message!("Ask")),
-                ([_, what], None) if what.eq_ignore_ascii_case("slots") => {
-                    (message!("Get its map"), message!("Get"))
-                }
-                (_, None) => (message!("Ask"), message!("Ask")),
-            };
-            Some(line(text, format!("{port}> {}", words.join(" "))).or(short))
-        }),
-        (Gesture::MoveSlots, RoleOnStage::Master) => {
-            selection.and_then(|selection| drop_item(shown, selection, port))
-        }
-        (Gesture::MoveKey, _) => role_items::move_keys(shown, port).into_iter().next(),
-        (Gesture::HandOver, _) => role_items::hand_over(shown, port),
-        (Gesture::Place, _) => return role_items::places(shown, port),
+fn plays(shown: &ViewState) -> impl Iterator<Item = (&Play, &Offer)> {
+    let offers = shown.level.iter().flat_map(|level| &level.offers);
+    offers.filter_map(|offer| match &offer.what {
+        Move::Gesture(play) => Some((play, offer)),
         _ => None,
-    };
-    Vec::from_iter(item)
+    })
 }
 
+fn plays_at(shown: &ViewState, port: u16) -> impl Iterator<Item = (&Play, &Offer)> {
+    plays(shown).filter(move |(_, offer)| offer.node.is_some_and(|node| node.number() == port))
+}
+
+fn steps_of(offer: &Offer) -> Vec<String> {
+    offer.steps.iter().map(ToString::to_string).collect()
+}
+
+fn item_of(play: &Play, offer: &Offer) -> Option<Item> {
+    match (play.gesture, &play.object) {
+        (Gesture::Ask, _) => ask_item(offer),
+        (_, Object::Slots { target, .. }) => {
+            let (source, target) = (play.node?.number(), target.number());
+            let text = message!("Move slots to {target} ...", target = Arg::Node(target));
+            Some(item(text, MenuAction::Open(MenuKind::Slots(source, target))))
+        }
+        (gesture, object) => gesture_items::of(gesture, object, steps_of(offer)),
+    }
+}
+
+fn ask_item(offer: &Offer) -> Option<Item> {
+    let args = offer.steps.first()?.sent_command()?;
+    let words: Vec<String> = args.iter().map(|word| quote_arg(word)).collect();
+    let command = words.join(" ");
+    let key = hashslot_core::node::spec_of(&args).and_then(|spec| spec.keys_of(&args).next());
+    let (text, short) = match key {
+        Some(key) => (message!("Ask for {key}", key = quote_arg(key)), message!("Ask")),
+        None if command.eq_ignore_ascii_case("cluster slots") => {
+            (message!("Get its map"), message!("Get"))
+        }
+        None => (message!("Ask"), message!("Ask")),
+    };
+    Some(lines(text, steps_of(offer)).or(short).by(&command))
+}
+
+/// The numbers of slots that `source` can give to `target`.
+pub fn sizes(shown: &ViewState, source: u16, target: u16) -> Vec<Item> {
+    let owned = Nodes(shown).find(source).map(|node| slot_count(&node.slots));
+    let size = |(play, offer): (&Play, &Offer)| {
+        let Object::Slots { target: to, count } = play.object else { return None };
+        let text = match Some(count) == owned {
+            true => plural!(count, "Its {count} slot", "All its {count} slots"),
+            false => plural!(
+                count,
+                "{count} slot ({percent}% of the cluster)",
+                "{count} slots ({percent}% of the cluster)",
+                percent = percent_of_slots(count)
+            ),
+        };
+        (to.number() == target).then(|| lines(text, steps_of(offer)))
+    };
+    let form = Form::Move { source, target: Some(target), count: None };
+    let other = item(message!("Another number ..."), MenuAction::Form(form));
+    plays_at(shown, source).filter_map(size).chain([other]).collect()
+}
+
+/// The rounded share of all slots.
+pub fn percent_of_slots(count: u32) -> u32 {
+    let all = u32::from(SLOT_COUNT);
+    (count * 100 + all / 2) / all
+}
+
+/// The item that moves the selected slots to `target`, as a drag would.
 fn drop_item(shown: &ViewState, selection: &Selection, target: u16) -> Option<Item> {
-    let count = slot_count(&selection.ranges).to_string();
-    let line = Nodes(shown).reshard(&selection.source.to_string(), &target.to_string(), &count)?;
-    let slots = shown.level.as_ref().map_or(&[][..], |level| &level.key_slots);
+    plays_at(shown, selection.source).find(|(play, _)| match play.object {
+        Object::Slots { target: to, .. } => to.number() == target,
+        _ => false,
+    })?;
+    let (source, count) = (selection.source.to_string(), slot_count(&selection.ranges));
+    let line = Nodes(shown).reshard(&source, &target.to_string(), &count.to_string())?;
+    let slots = &shown.level.as_ref()?.key_slots;
     let keys = slots.iter().filter(|&&slot| selection.contains(slot)).count();
-    let text = plural!(keys, "Drop here: {count} key", "Drop here: {count} keys");
-    (target != selection.source).then(|| lines(text, vec![line]).or(message!("Drop")))
+    let text = match slots.is_empty() {
+        true => plural!(count, "Drop here: {count} slot", "Drop here: {count} slots"),
+        false => plural!(keys, "Drop here: {count} key", "Drop here: {count} keys"),
+    };
+    Some(lines(text, vec![line]).or(message!("Drop")))
 }

@@ -1,24 +1,27 @@
 //! The items of a node's menu that change its place in the cluster.
 
+use hashslot_core::lesson::Gesture;
 use hashslot_core::view::scene::{KeyChip, KeyState, OpenSlot};
 use hashslot_core::view::{ProcessStatus, RoleOnStage};
+use hashslot_lesson::format::Object;
 use hashslot_message::{Arg, Message, message};
 
+use super::gesture_items::{self, simple};
 use super::menu_items::{Item, MenuAction, MenuKind, item, line, lines};
 use crate::lab::ViewState;
 use crate::model::Activity;
 use crate::sandbox::Form;
 use crate::sandbox::gestures::Nodes;
 
-/// The items for the node at `port`. A lesson offers only those that let a new node join.
+/// The items for the node at `port`.
 pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     let nodes = Nodes(shown);
     let is_sandbox = Activity::of(shown).is_sandbox();
-    let node = nodes.find(port).filter(|_| is_sandbox || nodes.is_stranger(port));
+    let node = nodes.find(port);
     let Some(node) = node.filter(|_| shown.stage.seen_by.is_none()) else { return Vec::new() };
     let offer = |text: Message, step: Option<String>| step.map(|step| line(text, step));
     let command = |text, command| offer(text, Some(nodes.send(port, command)));
-    let form = |text, form| is_sandbox.then(|| item(text, MenuAction::Form(form)));
+    let form = |text, form| Some(item(text, MenuAction::Form(form)));
     let follow = |text| {
         let has_choice = !of_masters(shown, port).is_empty();
         has_choice.then(|| item(text, MenuAction::Open(MenuKind::Masters(port))))
@@ -46,18 +49,48 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
             ]
         }
         RoleOnStage::Master if !node.slots.is_empty() => vec![
-            form(message!("Move slots ..."), Form::Move { source: port, count: None }),
-            offer(message!("Give all slots away"), nodes.drain(port).filter(|_| has_other_owner)),
+            whole(Gesture::AddReplica, nodes.add_replica(port)),
+            form(
+                message!("Move slots ..."),
+                Form::Move { source: port, target: None, count: None },
+            ),
+            nodes
+                .drain(port)
+                .filter(|_| has_other_owner)
+                .and_then(|step| simple(Gesture::Drain, step)),
         ],
         role => vec![
-            command(message!("Fail over to this replica"), "CLUSTER FAILOVER")
-                .filter(|_| role != RoleOnStage::Master),
+            match role {
+                RoleOnStage::Master => whole(Gesture::AddReplica, nodes.add_replica(port)),
+                _ => simple(Gesture::FailOver, nodes.send(port, "CLUSTER FAILOVER")),
+            },
             follow(message!("Become a replica of ...")),
-            offer(message!("Remove from the cluster"), nodes.remove(port)),
+            nodes.remove(port).and_then(|step| simple(Gesture::Remove, step)),
         ],
     };
-    let setting = form(message!("Change a setting ..."), Form::Setting(Some(port)));
+    let setting =
+        form(message!("Change a setting ..."), Form::Setting(Some(port))).filter(|_| is_sandbox);
     items.into_iter().chain([setting]).flatten().collect()
+}
+
+fn whole(gesture: Gesture, steps: Vec<String>) -> Option<Item> {
+    gesture_items::of(gesture, &Object::None, steps)
+}
+
+/// The items about the whole cluster, except for those that the sandbox has as buttons.
+pub fn of_cluster(shown: &ViewState) -> Vec<Item> {
+    let nodes = Nodes(shown);
+    let has_slots = !nodes.owners().is_empty();
+    let mut items = Vec::new();
+    if !Activity::of(shown).is_sandbox() {
+        items.extend(whole(Gesture::AddMaster, nodes.add_server()));
+        let balance = nodes.rebalance().filter(|_| has_slots);
+        items.extend(balance.and_then(|step| simple(Gesture::Balance, step)));
+    }
+    if has_slots {
+        items.push(line(message!("Start a server outside the cluster"), nodes.add()));
+    }
+    items
 }
 
 /// The masters that the node at `port` could replicate.
@@ -67,9 +100,9 @@ pub fn of_masters(shown: &ViewState, port: u16) -> Vec<Item> {
     let is_new =
         |&master: &u16| master != port && role != Some(RoleOnStage::Replica { of: Some(master) });
     let follow = |master: u16| {
-        Some(line(message!("{node}", node = Arg::Node(master)), nodes.replicate(port, master)?))
+        line(message!("{node}", node = Arg::Node(master)), nodes.replicate(port, master))
     };
-    nodes.masters().into_iter().filter(is_new).filter_map(follow).collect()
+    nodes.masters().into_iter().filter(is_new).map(follow).collect()
 }
 
 /// The sandbox's items about single keys: ask for one, or move its slot by hand.
@@ -111,27 +144,25 @@ fn migrating(shown: &ViewState, port: u16) -> Option<(OpenSlot, u16)> {
 }
 
 /// One item for each displayed key of the slot that the node is giving away, in the card's order.
-pub fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
+fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let Some((open, target)) = migrating(shown, port) else { return Vec::new() };
     let mut keys: Vec<_> = stored_keys(shown, port).filter(|key| key.slot == open.slot).collect();
     keys.sort_by_key(|key| key.order);
     let migrate = |key: &KeyChip| {
         let step = Nodes(shown).move_key(&key.name, port, target);
-        line(message!("Move {key}", key = key.name), step).or(message!("Move"))
+        gesture_items::of(Gesture::MoveKey, &Object::Key(key.name.clone()), vec![step])
     };
-    keys.into_iter().map(migrate).collect()
+    keys.into_iter().filter_map(migrate).collect()
 }
 
 /// The item that ends a migration, once the node has no key of the slot. It is not offered
 /// while the card cannot show all keys, since a key that is left would be lost.
-pub fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
+fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
     let (open, target) = migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
     let has_hidden_keys =
         shown.scene.node(port)?.keys.count > stored_keys(shown, port).count() as u64;
-    (!has_hidden_keys).then(|| {
-        lines(message!("Hand the slot over"), Nodes(shown).hand_over(open.slot, port, target))
-            .or(message!("Hand over"))
-    })
+    whole(Gesture::HandOver, Nodes(shown).hand_over(open.slot, port, target))
+        .filter(|_| !has_hidden_keys)
 }
 
 /// The machines to which the node at `port` can move. The sandbox also offers a new one.
@@ -141,9 +172,10 @@ pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
     let others = nodes.machines().into_iter().filter(|&machine| Some(machine) != own).cloned();
     let new = Activity::of(shown).is_sandbox().then(|| nodes.new_machine());
     let place = |machine: String| {
-        lines(message!("Move to machine {machine}", machine), nodes.place(port, &machine))
+        let steps = nodes.place(port, &machine);
+        gesture_items::of(Gesture::Place, &Object::Machine(machine), steps)
     };
-    others.chain(new).map(place).collect()
+    others.chain(new).filter_map(place).collect()
 }
 
 /// The faults that only the sandbox offers.

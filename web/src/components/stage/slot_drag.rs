@@ -1,8 +1,8 @@
 //! Dragging slots from the bar to another master.
 //!
-//! The press chooses the last slot, and sliding along the bar changes it. In a level, some slots
-//! are selected all the time, and a press on them keeps them. In the sandbox, a click without a
-//! drag opens the form, as the node's menu does.
+//! The press chooses the last slot, and sliding along the bar changes it. In a level, the
+//! selection stays, and a press on it keeps it. Elsewhere, a click without a drag opens the form,
+//! as the node's menu does.
 
 use std::rc::Rc;
 
@@ -17,6 +17,7 @@ use yew::prelude::*;
 use super::fonts::BrowserFonts;
 use super::markup::{label, rect};
 use super::measure::pointer_in;
+use super::offers::percent_of_slots;
 use super::slot_selection::Selection;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
@@ -54,7 +55,7 @@ struct Drag {
 
 impl Drag {
     fn begin(props: &Props, at: Point) -> Option<Drag> {
-        let pressed = slot_at(&props.layout, at.x)?;
+        let pressed = snapped(&props.shown, &props.layout, at.x)?;
         let is_on_grip =
             |last: &Slot| (at.x - end_x(&props.layout, *last)).abs() < GRIP_WIDTH / 2.0;
         let is_inside = |last: &Slot| {
@@ -69,8 +70,8 @@ impl Drag {
         let owner = |slot| owner_in(&shown.stage.ring, slot);
         let is_sliding =
             self.is_resizing && (at.y - self.start.y).abs() < layout.bar.height() / 2.0;
-        let last =
-            slot_at(layout, at.x).filter(|&slot| is_sliding && owner(slot) == owner(self.last));
+        let last = snapped(shown, layout, at.x)
+            .filter(|&slot| is_sliding && owner(slot) == owner(self.last));
         Drag { at, last: last.unwrap_or(self.last), ..self }
     }
 }
@@ -108,7 +109,7 @@ pub fn SlotDrag(props: &Props) -> Html {
     let onpointerup = {
         let (drag, root, props) = (drag.clone(), root.clone(), copy());
         move |event: PointerEvent| {
-            let Props { shown, layout, selected, on_select } = &props;
+            let Props { shown, layout, on_select, .. } = &props;
             let Some(Drag { start, last, .. }) = *drag else { return };
             drag.set(None);
             let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
@@ -119,9 +120,9 @@ pub fn SlotDrag(props: &Props) -> Html {
             let is_click = start.distance(end) < DRAG_MIN;
             match target(shown, layout, source, end).filter(|_| !is_click).and_then(reshard) {
                 Some(line) => perform(&client, line),
-                None if selected.is_some() => on_select.emit(last),
+                None if shown.level.is_some() => on_select.emit(last),
                 None if is_click => {
-                    let form = Form::Move { source, count: Some(count) };
+                    let form = Form::Move { source, target: None, count: Some(count) };
                     client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form))));
                 }
                 None => {}
@@ -137,7 +138,8 @@ pub fn SlotDrag(props: &Props) -> Html {
     };
     let (bar, size) = (layout.bar, layout.size);
     let handle = Rect::around(bar.centre(), bar.width(), bar.height().max(HANDLE_HEIGHT));
-    let last = drag.map(|drag| drag.last).or(*selected).or_else(|| slot_at(layout, (*hover)?.x));
+    let last =
+        drag.map(|drag| drag.last).or(*selected).or_else(|| snapped(shown, layout, (*hover)?.x));
     let pointer = drag.map(|drag| drag.at).or(hover.filter(|_| selected.is_none()));
     html! {
         <svg class="slot-drag" ref={root} aria-hidden={selected.is_none().to_string()}
@@ -172,6 +174,10 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
         }
         (None, None) if layout.is_narrow() => t!("Drag me"),
         (None, None) => tn!(count, "Drag this slot", "Drag these {count} slots"),
+    };
+    let text = match pointer {
+        Some(_) => format!("{text} \u{b7} {}%", percent_of_slots(count)),
+        None => text,
     };
     let area = |range: &SlotRange| {
         let left = layout.slot_x(range.first.number().into());
@@ -220,6 +226,12 @@ fn grip(props: &Props, last: Slot) -> Html {
 
 fn end_x(layout: &Layout, slot: Slot) -> f64 {
     layout.slot_x(u32::from(slot.number()) + 1)
+}
+
+/// The slot at `x`, or the last one of a range that ends nearby: no finger hits a single slot.
+fn snapped(shown: &ViewState, layout: &Layout, x: f64) -> Option<Slot> {
+    let mut ends = shown.stage.nodes.iter().flat_map(|node| &node.slots).map(|range| range.last);
+    ends.find(|&last| (end_x(layout, last) - x).abs() < DRAG_MIN).or_else(|| slot_at(layout, x))
 }
 
 fn slot_at(layout: &Layout, x: f64) -> Option<Slot> {

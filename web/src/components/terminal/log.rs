@@ -9,13 +9,14 @@ use yew::prelude::*;
 
 use super::screen::Row;
 use crate::components::stage::use_size;
+use crate::components::step::badge;
 use crate::locale::t;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub rows: Vec<Row>,
     /// The text that is shown while there are no rows.
-    pub placeholder: Option<String>,
+    pub placeholder: String,
     /// The input field, which a click focuses.
     pub field: NodeRef,
 }
@@ -42,9 +43,7 @@ pub fn Log(props: &Props) -> Html {
     html! {
         <div class="log" id="terminal-log" role="log" aria-live="polite" aria-label={t!("Output")}
             tabindex="0" ref={node} {onclick}>
-            if let Some(text) = props.placeholder.as_ref().filter(|_| props.rows.is_empty()) {
-                <p class="remark">{ text }</p>
-            }
+            if props.rows.is_empty() { <p class="remark">{ &props.placeholder }</p> }
             { props.rows.iter().map(row).collect::<Html>() }
         </div>
     }
@@ -60,7 +59,11 @@ fn row(row: &Row) -> Html {
             <p key={row.number} {class} data-decoded={decoded_text(&row.text)}>{ &row.text }</p>
         };
     };
-    html! { <p key={row.number} class="entered"><b>{ prompt }</b>{ " " }{ &row.text }</p> }
+    html! {
+        <p key={row.number} class="entered" data-simulated={badge(row.is_simulated)}>
+            <b>{ prompt }</b>{ " " }{ &row.text }
+        </p>
+    }
 }
 
 /// Whether the user has selected text on the page.

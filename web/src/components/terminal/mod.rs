@@ -1,39 +1,43 @@
 //! The terminal: a drawer for sending commands to the cluster, as with redis-cli.
 //!
 //! A line is parsed here first, so that a syntax error can be shown at its column. Output comes
-//! from the lab and is printed as it arrives. In the sandbox, the terminal is always there, and
-//! also shows the commands of buttons and menus.
+//! from the lab and is printed as it arrives. The commands of buttons and menus appear here too.
 
+mod completion;
 mod history;
 mod log;
+mod prompt;
+mod recipients;
 mod screen;
 mod sender;
+mod vocabulary;
+mod word_bar;
 
 use std::rc::Rc;
+use std::sync::Arc;
 
-use gloo::timers::callback::Timeout;
 use gloo::utils::document;
 use hashslot_core::lab::sandbox::RedisCliState;
-use hashslot_core::sim::step::{Line, Step};
-use hashslot_view::Actor;
+use hashslot_lesson::format::CommandForm;
 use wasm_bindgen::JsCast;
-use web_sys::{
-    ClipboardEvent, HtmlElement, HtmlInputElement, KeyboardEvent, ScrollLogicalPosition,
-};
+use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
+use super::format_time;
 use super::lesson::{element, scroll_to};
-use super::{format_time, selected_value};
 use crate::hooks::use_is_narrow;
-use crate::lab::{Pause, RequestKind, ResponseKind, RunnerRequest, ViewState};
+use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{markup, t};
-use crate::model::{Action, Activity, Output, Playback};
+use crate::level::current_task;
+use crate::locale::t;
+use crate::model::{Action, Activity, Output, Playback, TerminalInput};
 use crate::polling::live_status;
 use crate::{incident, locale};
 use log::Log;
-use screen::{InputError, Screen, ScreenAction, syntax_error};
+use prompt::{Prompt, send};
+use screen::{Screen, ScreenAction};
 use sender::Sender;
+use vocabulary::Vocabulary;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -44,10 +48,10 @@ pub struct Props {
     /// The key of the open lesson. Another lesson has another cluster, so a change empties the
     /// terminal.
     pub lesson: Option<AttrValue>,
+    pub source: Option<Arc<Lesson>>,
     pub motion: Playback,
     pub output: Rc<Output>,
-    /// Lines to run as if they had been typed.
-    pub input: Rc<Output>,
+    pub input: Rc<(u64, Option<TerminalInput>)>,
 }
 
 #[component]
@@ -55,7 +59,11 @@ pub fn Terminal(props: &Props) -> Html {
     let client = use_lab_client();
     let screen = use_reducer(Screen::default);
     let field = use_node_ref();
-    use_focus(props.is_open, &field);
+    let commands = offered_commands(props);
+    // On a phone, the keyboard would cover the words with which a level's command is tapped.
+    let wants_keyboard = !use_is_narrow() || commands.is_empty();
+    let target = if wants_keyboard { field.clone() } else { NodeRef::default() };
+    use_focus(props.is_open, &target);
     {
         let dispatch = screen.dispatcher();
         use_effect_with(props.lesson.clone(), move |_| dispatch.dispatch(ScreenAction::Reset));
@@ -65,61 +73,136 @@ pub fn Terminal(props: &Props) -> Html {
         let print = move |_: &u64| dispatch.dispatch(ScreenAction::Print(output.lines.clone()));
         use_effect_with(props.output.serial, print);
     }
-    use_input(&props.input, &screen, &client);
+    use_task(props, commands, &screen, &client);
+    use_input(&props.input, &screen, &target, &client);
     use_incident_transcript(props, &screen);
     use_sandbox_log(props, &screen);
     let Some(shown) = props.shown.as_ref().filter(|_| props.is_open || props.is_docked) else {
         return Html::default();
     };
-    let ports = Rc::new(shown.ports.clone());
+    let vocabulary = Rc::new(Vocabulary::of(shown, commands));
     let is_moving = props.motion != Playback::Paused;
     let is_past = !shown.is_present && !is_moving && live_status(shown).is_none();
-    let on_speaker = {
-        let (screen, field) = (screen.clone(), field.clone());
-        move |event: Event| {
-            let value = selected_value(&event).unwrap_or_default();
-            screen.dispatch(ScreenAction::SetSender(Sender::parse(&value)));
-            focus(&field);
+    let on_sender = Callback::from({
+        let screen = screen.dispatcher();
+        move |sender| {
+            screen.dispatch(ScreenAction::SetSender(sender));
+            focus(&target);
         }
-    };
+    });
     let on_close = {
         let client = client.clone();
         move |_: MouseEvent| client.dispatch(Action::ToggleTerminal)
     };
-    let placeholder = props.is_docked.then(|| {
-        t!("Type a command here. The real commands for all that you click appear here, too.")
-    });
+    let placeholder = match commands {
+        [] => t!("Type a command here. The real commands for all that you click appear here, too."),
+        _ => t!("Choose a server above. Then type the command, or tap its words below."),
+    };
     html! {
-        <section class="terminal" id="terminal" aria-label={t!("Terminal")}>
+        <section class={classes!("terminal", (!commands.is_empty()).then_some("for-task"))}
+            id="terminal" aria-label={t!("Terminal")}>
             <header>
-                <label>
-                    { t!("Terminal") }{ " " }
-                    <select aria-label={t!("Who asks")} onchange={on_speaker}>
-                        { for sender_options(shown, &screen.sender) }
-                    </select>
-                </label>
+                if commands.is_empty() {
+                    { recipients::list(shown, &screen.sender, &on_sender) }
+                } else {
+                    { recipients::buttons(shown, commands, &screen.sender, &on_sender) }
+                }
                 <button class="close" type="button" aria-label={t!("Close the terminal")}
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
             <Log rows={screen.rows.clone()} field={field.clone()} {placeholder} />
-            <Prompt screen={screen.clone()} {ports} {field} usual={screen.sender.prompt(shown)}
+            <Prompt screen={screen.clone()} {vocabulary} {field} usual={screen.sender.prompt(shown)}
                 is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
                 redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
-            <p class={classes!("aside", is_past.then_some("past"))}>
-                { effect_note(shown, is_past) }
-            </p>
+            if !Activity::of(shown).is_level() {
+                <p class={classes!("aside", is_past.then_some("past"))}>
+                    { effect_note(shown, is_past) }
+                </p>
+            }
         </section>
     }
 }
 
-/// Hook: echoes and sends the lines of each new `input`.
+/// Whether the user is working in the terminal. Nothing else may take the focus then.
+pub fn has_focus() -> bool {
+    element("#terminal:focus-within").is_some()
+}
+
+/// The commands that the current task of a level offers for typing.
+fn offered_commands(props: &Props) -> &[CommandForm] {
+    let open = props.source.as_deref().zip(props.shown.as_deref());
+    let task = open.and_then(|(lesson, shown)| {
+        let level = shown.level.as_ref().filter(|level| !level.is_day)?;
+        let is_open = level.challenge.as_ref().is_none_or(|state| state.result.is_none());
+        current_task(lesson, shown).filter(|_| is_open)
+    });
+    task.map_or(&[], |task| &task.commands)
+}
+
+/// Hook: opens the terminal for a task with commands, and gives its room back to the stage where
+/// that needs it: on a phone, in a challenge, and in the next level.
 #[hook]
-fn use_input(input: &Rc<Output>, screen: &UseReducerHandle<Screen>, client: &LabClient) {
-    let (lines, screen, client) = (input.clone(), screen.clone(), client.clone());
-    use_effect_with(input.serial, move |_| {
-        for line in &lines.lines {
-            screen.dispatch(ScreenAction::Echo(line.clone()));
-            send(&screen, line.clone(), &client);
+fn use_task(
+    props: &Props,
+    commands: &[CommandForm],
+    screen: &UseReducerHandle<Screen>,
+    client: &LabClient,
+) {
+    let (screen, client, is_narrow) = (screen.clone(), client.clone(), use_is_narrow());
+    let level = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
+    let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
+    let first_port = props.shown.as_ref().and_then(|shown| shown.ports.first().copied());
+    let sender = commands.first().zip(first_port).map(|(form, port)| recipients::of(form, port));
+    let known = use_mut_ref(|| None);
+    use_effect_with((cluster, sender), move |(cluster, sender)| {
+        let is_new = known.replace(cluster.clone()) != *cluster;
+        let Some((_, is_challenge)) = *cluster else { return };
+        if is_new {
+            screen.dispatch(ScreenAction::Clear);
+        }
+        let is_chosen =
+            matches!((sender, &screen.sender), (Some(Sender::Node(_)), Sender::Node(_)));
+        if is_new || !is_chosen {
+            screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
+        }
+        if sender.is_some() && !is_narrow {
+            client.dispatch(Action::ShowTerminal(true));
+        } else if is_new || sender.is_none() && (is_narrow || is_challenge) {
+            client.dispatch(Action::ShowTerminal(false));
+        }
+    });
+}
+
+/// Hook: carries out each new `input`.
+#[hook]
+fn use_input(
+    input: &Rc<(u64, Option<TerminalInput>)>,
+    screen: &UseReducerHandle<Screen>,
+    field: &NodeRef,
+    client: &LabClient,
+) {
+    let (screen, field, client) = (screen.clone(), field.clone(), client.clone());
+    use_effect_with(input.clone(), move |input| {
+        let connect = |node: Option<u16>| {
+            node.inspect(|&port| screen.dispatch(ScreenAction::SetSender(Sender::Node(port))));
+        };
+        match input.1.clone() {
+            Some(TerminalInput::Connect(node)) => {
+                connect(node);
+                focus(&field);
+            }
+            Some(TerminalInput::Run { node, lines }) => {
+                connect(node);
+                for line in lines {
+                    screen.dispatch(ScreenAction::Echo(line.clone()));
+                    send(&screen, line, &client);
+                }
+            }
+            Some(TerminalInput::Echo { lines, printed }) => {
+                lines.into_iter().for_each(|line| screen.dispatch(ScreenAction::Echo(line)));
+                screen.dispatch(ScreenAction::Print(printed));
+            }
+            None => {}
         }
     });
 }
@@ -208,239 +291,24 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             *before.borrow_mut() = active.and_then(|active| active.dyn_into().ok());
             focus(&field);
             // On a phone, the terminal takes room from the column. The task stays in view.
-            let task = element(".lesson-block:last-child .goal .task, .incident .goal .checks");
+            let task = element(
+                ".lesson-block:last-child .goal .task, .incident .goal .checks, .level .current, #challenge",
+            );
             task.filter(|_| is_narrow)
                 .inspect(|task| scroll_to(task, ScrollLogicalPosition::Start));
-        } else if let Some(element) = before.borrow_mut().take() {
+        } else if let Some(element) = before.take().filter(|_| has_focus() || is_focus_lost()) {
             // Ignore the error: a removed element needs no focus.
             let _ = element.focus();
         }
     });
 }
 
+fn is_focus_lost() -> bool {
+    document().active_element().is_none_or(|active| active.tag_name() == "BODY")
+}
+
 fn focus(field: &NodeRef) {
     if let Some(element) = field.cast::<HtmlElement>() {
         let _ = element.focus();
     }
-}
-
-/// Renders the options of the client selector.
-fn sender_options(shown: &ViewState, current: &Sender) -> Vec<Html> {
-    let mut all = vec![(Sender::Follow, "redis-cli -c".to_owned())];
-    all.push((Sender::World, t!("$ the world")));
-    let plain =
-        shown.ports.iter().map(|&port| (Sender::Node(port), format!("redis-cli -p {port}")));
-    all.extend(plain);
-    for client in &shown.client_actors {
-        if let Actor::Named(name) = client {
-            all.push((Sender::Named(name.clone()), t!("client {name}", name)));
-        }
-    }
-    let option = |(speaker, text): (Sender, String)| {
-        let is_chosen = speaker == *current;
-        html! { <option value={speaker.value()} selected={is_chosen}>{ text }</option> }
-    };
-    all.into_iter().map(option).collect()
-}
-
-#[derive(Properties, PartialEq)]
-struct PromptProps {
-    screen: UseReducerHandle<Screen>,
-    ports: Rc<Vec<u16>>,
-    field: NodeRef,
-    /// The prompt of the chosen sender.
-    usual: String,
-    redis_cli: RedisCliState,
-    /// Whether time runs and the nodes do not agree yet.
-    is_settling: bool,
-}
-
-/// The longest time that a pasted line waits for the nodes to agree, as a reader of a guide would.
-const SETTLE_MS: u32 = 5000;
-
-/// The prompt and its input field.
-#[component]
-fn Prompt(props: &PromptProps) -> Html {
-    let client = use_lab_client();
-    let screen = &props.screen;
-    let RedisCliState { is_asking, work } = props.redis_cli;
-    let prompt = match (screen.continued.is_empty(), is_asking) {
-        (false, _) => ">".to_owned(),
-        (true, true) => t!("answer:"),
-        (true, false) => props.usual.clone(),
-    };
-    let is_ready = !screen.is_waiting && work.is_none();
-    let must_wait = props.is_settling && !is_asking && screen.continued.is_empty();
-    {
-        let (screen, prompt, client) = (screen.clone(), prompt.clone(), client.clone());
-        use_effect_with((screen.pasted.len(), is_ready, must_wait), move |_| {
-            let line = screen.pasted.front().filter(|_| is_ready).cloned();
-            let timeout = line.map(|line| {
-                Timeout::new(if must_wait { SETTLE_MS } else { 0 }, move || {
-                    screen.dispatch(ScreenAction::TakePasted);
-                    enter(&screen, &line, (&prompt, is_asking), &client);
-                })
-            });
-            move || drop(timeout)
-        });
-    }
-    let on_paste = {
-        let screen = screen.clone();
-        move |event: Event| {
-            let data = event.unchecked_ref::<ClipboardEvent>().clipboard_data();
-            let text = data.and_then(|data| data.get_data("text").ok()).unwrap_or_default();
-            if text.trim().contains(['\n', '\r']) {
-                event.prevent_default();
-                screen.dispatch(ScreenAction::Paste(text));
-            }
-        }
-    };
-    let on_text = {
-        let screen = screen.clone();
-        move |event: InputEvent| {
-            let field =
-                event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-            if let Some(field) = field {
-                screen.dispatch(ScreenAction::Type(field.value()));
-            }
-        }
-    };
-    let on_key = {
-        let (screen, ports, prompt) = (screen.clone(), props.ports.clone(), prompt.clone());
-        move |event: KeyboardEvent| {
-            let action = match (event.key().as_str(), event.ctrl_key()) {
-                ("l", true) => ScreenAction::Clear,
-                // With a selection, Ctrl+C copies instead.
-                ("c", true) if !is_selecting(&event) => {
-                    if is_asking || work.is_some() {
-                        send(&screen, Step::Interrupt.to_string(), &client);
-                    }
-                    ScreenAction::Cancel(prompt.clone())
-                }
-                ("ArrowUp", _) => ScreenAction::Older,
-                ("ArrowDown", _) => ScreenAction::Newer,
-                ("Tab", _) if !event.shift_key() && !screen.typed.is_empty() => {
-                    ScreenAction::Complete(ports.clone())
-                }
-                ("`", _) if screen.typed.is_empty() => {
-                    event.prevent_default();
-                    return client.dispatch(Action::ToggleTerminal);
-                }
-                // As in a shell, a line that is typed ahead waits for its turn.
-                ("Enter", _)
-                    if !screen.pasted.is_empty() || !is_ready && screen.typed.trim() == "yes" =>
-                {
-                    ScreenAction::Paste(String::new())
-                }
-                ("Enter", _) => {
-                    event.prevent_default();
-                    return enter(&screen, &screen.typed, (&prompt, is_asking), &client);
-                }
-                _ => return,
-            };
-            event.prevent_default();
-            screen.dispatch(action);
-        }
-    };
-    let hint = screen.sender.hint(&screen.typed);
-    html! {
-        <>
-            if let Some(mistake) = &screen.mistake { { error_view(mistake) } }
-            if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
-                <p class="queued" role="status">{ queued_note(line, work.is_some()) }</p>
-            }
-            <div class="entry">
-                <label for="terminal-line">{ &prompt }</label>
-                <div class="field">
-                    <span class="ghost" aria-hidden="true">
-                        <span>{ &screen.typed }</span>{ hint.clone() }
-                    </span>
-                    <input type="text" id="terminal-line" ref={props.field.clone()}
-                        value={screen.typed.clone()} oninput={on_text} onkeydown={on_key}
-                        onpaste={on_paste}
-                        aria-describedby="terminal-hint"
-                        aria-invalid={screen.mistake.is_some().to_string()}
-                        autocapitalize="off" autocomplete="off" autocorrect="off"
-                        spellcheck="false" enterkeyhint="go" />
-                    <span id="terminal-hint" class="unseen">{ hint }</span>
-                </div>
-            </div>
-        </>
-    }
-}
-
-/// Renders the reason why a pasted line has not run yet.
-fn queued_note(line: &str, is_redis_cli_busy: bool) -> Html {
-    let line = html! { <code>{ line }</code> };
-    match is_redis_cli_busy {
-        true => markup!("Waits until redis-cli is ready: {line}", line = line),
-        false => markup!("Waits until the nodes agree: {line}", line = line),
-    }
-}
-
-fn error_view(mistake: &InputError) -> Html {
-    html! {
-        <div class="mistake" role="alert">
-            if let Some((line, marks)) = &mistake.place {
-                <pre>{ line }{ "\n" }{ marks }</pre>
-            }
-            <p>{ &mistake.message }</p>
-        </div>
-    }
-}
-
-/// Handles an entered line: runs a built-in such as `help` or `clear`, or parses it and sends it to
-/// the lab.
-fn enter(
-    screen: &UseReducerHandle<Screen>,
-    typed: &str,
-    (prompt, is_asking): (&str, bool),
-    client: &LabClient,
-) {
-    let whole = format!("{}{}", screen.continued, sender::without_prompt(typed.trim(), prompt));
-    let typed = whole.trim();
-    let answer = sender::answer(typed).filter(|_| is_asking);
-    let own = typed.strip_prefix("$ ").filter(|rest| rest.starts_with("help")).unwrap_or(typed);
-    let (word, rest) = own.split_once(' ').unwrap_or((own, ""));
-    let prompt = prompt.to_owned();
-    match word.to_ascii_lowercase().as_str() {
-        _ if screen.is_waiting => {}
-        "" if !is_asking => screen.dispatch(ScreenAction::Blank(prompt)),
-        "clear" if rest.is_empty() => screen.dispatch(ScreenAction::Clear),
-        "exit" | "quit" if rest.is_empty() => {
-            screen.dispatch(ScreenAction::Type(String::new()));
-            client.dispatch(Action::ToggleTerminal);
-        }
-        "help" | "?" => screen.dispatch(ScreenAction::Help(prompt, rest.to_owned())),
-        _ => {
-            if let Some(start) = Line::continued(typed) {
-                return screen.dispatch(ScreenAction::Continue(prompt, format!("{start} ")));
-            }
-            let line = answer.unwrap_or_else(|| screen.sender.line(typed));
-            if let Some(mistake) = syntax_error(&line) {
-                return screen.dispatch(ScreenAction::Invalid(prompt, mistake));
-            }
-            screen.dispatch(ScreenAction::Enter(prompt));
-            send(screen, line, client);
-        }
-    }
-}
-
-fn send(screen: &UseReducerHandle<Screen>, line: String, client: &LabClient) {
-    let (dispatch, sender) = (screen.dispatcher(), Sender::after(&line));
-    client.act_then(RequestKind::Do { line }, move |answer| {
-        let is_connected =
-            matches!(answer, ResponseKind::Did { printed, .. } if printed.is_empty());
-        if let Some(sender) = sender.filter(|_| is_connected) {
-            dispatch.dispatch(ScreenAction::SetSender(sender));
-        }
-        dispatch.dispatch(ScreenAction::Response(answer.clone()));
-    });
-}
-
-/// Whether part of the line is selected.
-fn is_selecting(event: &KeyboardEvent) -> bool {
-    let field = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-    let ends = field.map(|field| (field.selection_start(), field.selection_end()));
-    matches!(ends, Some((Ok(Some(start)), Ok(Some(end)))) if start < end)
 }

@@ -9,8 +9,11 @@ use hashslot_core::node::Config;
 use hashslot_core::sim::step::Line;
 use yew::prelude::*;
 
+use super::completion::Completion;
 use super::history::History;
-use super::sender::{Completion, Sender, help};
+use super::sender::{Sender, help};
+use super::vocabulary::Vocabulary;
+use crate::components::step::is_simulated;
 use crate::lab::{ResponseKind, ViewState};
 use crate::locale::t;
 
@@ -24,6 +27,8 @@ pub struct Row {
     pub number: usize,
     pub prompt: Option<String>,
     pub text: AttrValue,
+    /// Whether the row is a step of the simulator.
+    pub is_simulated: bool,
 }
 
 impl Row {
@@ -63,7 +68,7 @@ pub struct Screen {
 pub enum ScreenAction {
     Type(String),
     SetSender(Sender),
-    Complete(Rc<Vec<u16>>),
+    Complete(Rc<Vocabulary>),
     Older,
     Newer,
     /// Ctrl+C: discards the input and the pasted lines. Holds the prompt to echo.
@@ -112,7 +117,7 @@ impl Reducible for Screen {
                 screen.sender = sender;
                 screen.mistake = None;
             }
-            ScreenAction::Complete(ports) => screen.complete(&ports),
+            ScreenAction::Complete(vocabulary) => screen.complete(&vocabulary),
             ScreenAction::Older => {
                 if let Some(line) = screen.history.older(&self.typed) {
                     screen.typed = line.into();
@@ -181,7 +186,9 @@ impl Reducible for Screen {
 
 impl Screen {
     fn push(&mut self, prompt: Option<String>, text: impl Into<AttrValue>) {
-        self.rows.push(Row { number: self.count, prompt, text: text.into() });
+        let text: AttrValue = text.into();
+        let is_simulated = prompt.as_deref() == Some("$") && is_simulated(&format!("$ {text}"));
+        self.rows.push(Row { number: self.count, prompt, text, is_simulated });
         self.count += 1;
         if self.rows.len() > LINES_MAX {
             // Output goes first, so that a long reshard does not erase the commands before it.
@@ -218,7 +225,10 @@ impl Screen {
     fn enter(&mut self, prompt: String) {
         let line = std::mem::replace(&mut self.typed, std::mem::take(&mut self.draft));
         self.history.add(line.trim());
+        let step = self.sender.line(&line);
         match hashslot_sim::prompt::split(&line).filter(|(sender, _)| *sender != "$") {
+            // After the prompt of a server, a step would pass for a Redis command.
+            _ if is_simulated(&step) => self.echo(&step),
             // The line's own prompt says who sends it.
             Some((sender, command)) => self.push(Some(sender.to_owned()), command.to_owned()),
             None => self.push(Some(prompt), line),
@@ -235,10 +245,10 @@ impl Screen {
         }
     }
 
-    fn complete(&mut self, ports: &[u16]) {
+    fn complete(&mut self, vocabulary: &Vocabulary) {
         match &mut self.completion {
             Some(completion) => completion.next(),
-            None => self.completion = Completion::begin(&self.sender, &self.typed, ports),
+            None => self.completion = Completion::begin(&self.sender, &self.typed, vocabulary),
         }
         if let Some(completion) = &self.completion {
             self.typed = completion.line().to_owned().into();

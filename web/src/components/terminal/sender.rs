@@ -1,14 +1,13 @@
 //! The sender of terminal input (`redis-cli -c`, a plain client of one node, a named client, or the
-//! `$` prompt), with tab completion, hints and help.
+//! `$` prompt), with hints and help.
 
 use hashslot_core::sim::redis_cli::Mode;
-use hashslot_core::sim::step::{Line, Step, VERBS};
-use hashslot_core::view::typing::{
-    command_usage, command_words, verb, verb_usage, verb_words, with_prefix,
-};
+use hashslot_core::sim::step::{Line, Step};
+use hashslot_core::view::typing::{command_usage, verb, verb_usage};
 use hashslot_sim::prompt;
 use hashslot_view::help::{of_command, of_verb};
 
+use super::completion::words_of;
 use crate::lab::ViewState;
 use crate::locale;
 use crate::locale::t;
@@ -25,6 +24,8 @@ pub enum Sender {
     Named(String),
     /// The `$` prompt, for simulator verbs such as `kill` and `run`.
     World,
+    /// Every running node, as one move of a level.
+    All,
 }
 
 impl Sender {
@@ -33,6 +34,7 @@ impl Sender {
         match value {
             ">" => Sender::Follow,
             "$" => Sender::World,
+            "*" => Sender::All,
             name => match name.parse() {
                 Ok(port) => Sender::Node(port),
                 Err(_) => Sender::Named(name.to_owned()),
@@ -56,6 +58,7 @@ impl Sender {
         match self {
             Sender::Follow => ">".to_owned(),
             Sender::World => "$".to_owned(),
+            Sender::All => "*".to_owned(),
             Sender::Node(port) => port.to_string(),
             Sender::Named(name) => name.clone(),
         }
@@ -70,6 +73,7 @@ impl Sender {
         match self {
             Sender::Follow => at(shown.cli_at),
             Sender::Node(port) => at(*port),
+            Sender::All => format!("{}>", t!("all servers")),
             Sender::Named(name) => format!("{name}>"),
             Sender::World => "$".to_owned(),
         }
@@ -82,31 +86,15 @@ impl Sender {
             _ if Line::has_prompt(typed) => typed.to_owned(),
             _ if is_only_a_verb(typed) => format!("$ {typed}"),
             Sender::Follow => format!("> {typed}"),
+            Sender::All => format!("all> {typed}"),
             Sender::Node(port) => format!("{port}> {typed}"),
             Sender::Named(name) => format!("{name}> {typed}"),
             Sender::World => format!("$ {typed}"),
         }
     }
 
-    /// The completion candidates for the word after `before`.
-    fn candidates(&self, before: &str, ports: &[u16]) -> Vec<String> {
-        let (is_world, before) = self.split_prompt(before);
-        let words: Vec<&str> = before.split_whitespace().collect();
-        let own = ["clear", "exit", "help"].map(str::to_owned);
-        match (is_world, words.as_slice()) {
-            (true, []) => VERBS.iter().map(|verb| verb.name.to_owned()).chain(own).collect(),
-            (true, [name, ..]) if *name != "help" => {
-                verb(name).map_or_else(Vec::new, |verb| verb_words(verb, ports))
-            }
-            (true, _) => VERBS.iter().map(|verb| verb.name.to_owned()).collect(),
-            (false, ["help", rest @ ..]) => command_words(rest),
-            (false, []) => command_words(&[]).into_iter().chain(own).collect(),
-            (false, words) => command_words(words),
-        }
-    }
-
     /// Returns whether the line is for the `$` prompt, and the line without an explicit prompt.
-    fn split_prompt<'a>(&self, typed: &'a str) -> (bool, &'a str) {
+    pub fn split_prompt<'a>(&self, typed: &'a str) -> (bool, &'a str) {
         match prompt::split(typed) {
             Some((prompt, rest)) => (prompt == "$", rest),
             None => (*self == Sender::World, typed),
@@ -116,7 +104,7 @@ impl Sender {
     /// The inline hint after a complete command name, as in redis-cli: the arguments not typed yet.
     pub fn hint(&self, typed: &str) -> Option<String> {
         let (is_world, line) = self.split_prompt(typed);
-        let words: Vec<&str> = line.split_whitespace().collect();
+        let words = words_of(line);
         let (usage, args) = match (is_world, words.as_slice()) {
             (_, []) => return None,
             (true, [name, args @ ..]) => (verb_usage(name)?, args),
@@ -125,7 +113,13 @@ impl Sender {
             }
             (false, [name, args @ ..]) => (command_usage(&[name])?, args),
         };
-        let rest = parts(usage).into_iter().skip(args.len()).collect::<Vec<_>>().join(" ");
+        // The parts of alternatives, as in `A x|B x`, cannot be counted off.
+        let parts = parts(usage);
+        let mut begun = parts.iter().take(args.len() + 1).skip_while(|part| !is_keyword(part));
+        if !is_world && begun.nth(1).is_some_and(|part| part.contains('|')) {
+            return None;
+        }
+        let rest = parts.get(args.len()..)?.join(" ");
         let gap = if typed.ends_with(' ') { "" } else { " " };
         (!rest.is_empty()).then(|| format!("{gap}{rest}"))
     }
@@ -150,8 +144,13 @@ fn is_only_a_verb(typed: &str) -> bool {
     is_verb && command_usage(&words).is_none()
 }
 
+/// Whether a word of a command's usage is typed as it is, unlike a parameter.
+pub fn is_keyword(word: &str) -> bool {
+    word.starts_with(|first: char| first.is_ascii_uppercase())
+}
+
 /// Splits a usage string into arguments, keeping each bracketed group together.
-fn parts(usage: &str) -> Vec<&str> {
+pub fn parts(usage: &str) -> Vec<&str> {
     let (mut found, mut depth, mut start) = (Vec::new(), 0_usize, 0);
     for (at, byte) in usage.bytes().enumerate() {
         match byte {
@@ -167,42 +166,6 @@ fn parts(usage: &str) -> Vec<&str> {
     found.push(&usage[start..]);
     found.retain(|part| !part.is_empty());
     found
-}
-
-/// The state of tab completion: each press shows the next match, and after the last one the
-/// original input.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Completion {
-    /// The completed lines, followed by the original input.
-    lines: Vec<String>,
-    at: usize,
-}
-
-impl Completion {
-    /// Starts completing the last word of `typed`; `None` if nothing matches.
-    pub fn begin(sender: &Sender, typed: &str, ports: &[u16]) -> Option<Completion> {
-        let start = typed.rfind(' ').map_or(0, |space| space + 1);
-        let (before, word) = typed.split_at(start);
-        if before.is_empty() && word.is_empty() {
-            return None;
-        }
-        let words = sender.candidates(before, ports);
-        let mut lines: Vec<String> =
-            with_prefix(&words, word).map(|word| format!("{before}{word}")).collect();
-        if lines.is_empty() {
-            return None;
-        }
-        lines.push(typed.to_owned());
-        Some(Completion { lines, at: 0 })
-    }
-
-    pub fn line(&self) -> &str {
-        &self.lines[self.at]
-    }
-
-    pub fn next(&mut self) {
-        self.at = (self.at + 1) % self.lines.len();
-    }
 }
 
 /// The output of `help NAME`, or the overview if `name` is empty.
@@ -239,12 +202,6 @@ fn is_command_too(name: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn completed(sender: &Sender, typed: &str, presses: usize) -> Option<String> {
-        let mut completion = Completion::begin(sender, typed, &[7000, 7001])?;
-        (1..presses).for_each(|_| completion.next());
-        Some(completion.line().to_owned())
-    }
-
     #[test]
     fn what_is_typed_becomes_a_line_of_the_grammar() {
         assert_eq!(Sender::Follow.line(" SET a 1 "), "> SET a 1");
@@ -260,18 +217,6 @@ mod tests {
     }
 
     #[test]
-    fn the_key_goes_round_what_fits() {
-        let at = |presses| completed(&Sender::Follow, "get", presses).unwrap();
-        assert_eq!([at(1), at(2), at(6), at(7), at(8)], ["GET", "GETEX", "GETRANGE", "get", "GET"]);
-        assert_eq!(completed(&Sender::Follow, "cluster no", 1).as_deref(), Some("cluster NODES"));
-        assert_eq!(completed(&Sender::World, "kil", 1).as_deref(), Some("kill"));
-        assert_eq!(completed(&Sender::World, "kill ", 2).as_deref(), Some("kill 7001"));
-        assert_eq!(completed(&Sender::Follow, "$ kil", 1).as_deref(), Some("$ kill"));
-        assert_eq!(completed(&Sender::Follow, "conquer", 1), None);
-        assert_eq!(completed(&Sender::Follow, "", 1), None);
-    }
-
-    #[test]
     fn hints_say_what_is_still_missing() {
         let hint = |typed: &str| Sender::Follow.hint(typed);
         assert_eq!(hint("get").as_deref(), Some(" key"));
@@ -280,6 +225,7 @@ mod tests {
         assert!(hint("SET a ").unwrap().starts_with("value ["));
         assert_eq!(hint("cluster keyslot ").as_deref(), Some("key"));
         assert_eq!(Sender::World.hint("kill ").as_deref(), Some("PORT"));
+        assert_eq!(hint("cluster setslot 5 NODE <id 7000>"), None);
         assert_eq!(hint("conquer "), None);
     }
 

@@ -1,0 +1,97 @@
+//! The rules that all activities share: the menu of a node, the terminal, the focus and scrolling.
+
+use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, key};
+use serde_json::json;
+
+use super::lesson::to_present;
+
+const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: Rules\nabout: A test.\nminutes: 3
+misconception: None.\ncluster: { masters: 3, replicas: 1, node-timeout: 2s }\n---\n\nSix nodes.\n";
+const TASKS: &str = "
+```level-task
+Let 7004 follow 7000.
+tools: stop 7004
+command: CLUSTER REPLICATE (<id 7000>|<id 7002>)
+when: CLUSTER REPLICATE answers OK
+solution: 7004> CLUSTER REPLICATE <id 7000>
+```
+
+```level-task
+Store a key.
+field: Name
+  > SET ___ x
+when: SET answers OK
+solution: > SET a x
+```
+";
+
+async fn opened(blocks: &str, screen: Screen) -> Option<(Browser, FileServer, Page)> {
+    let browser = Browser::pooled().await?;
+    let server = FileServer::start().await;
+    let page = browser.open(&server.lesson("hash-slots"), screen, Theme::Light).await;
+    page.find("#stage .node").await;
+    page.drop_file("rules.md", &format!("{FRONT}{blocks}")).await;
+    page.wait_for_text("main", "Six nodes.").await;
+    page.evaluate("pageClock.hold();").await;
+    page.wait_until_stable().await;
+    Some((browser, server, page))
+}
+
+#[tokio::test]
+async fn a_finger_opens_a_menu_and_taps_a_command_together() {
+    let Some((_browser, _server, page)) = opened(TASKS, Screen::PHONE).await else { return };
+    page.use_touch(Screen::PHONE).await;
+    page.tap(".node[data-port='7004']").await;
+    page.wait_for_text("[role=menuitem]", "Stop process").await;
+    page.tap("[role=menuitem]:last-child").await;
+    page.find("#recipients [data-sender='7004'][aria-pressed=true]").await;
+    page.wait_until_stable().await;
+    for word in ["CLUSTER", "REPLICATE", "<id 7002>"] {
+        page.tap(&format!("[data-word='{word}']")).await;
+    }
+    page.tap("#terminal-erase").await;
+    page.tap("[data-word='<id 7000>']").await;
+    assert!(!page.has_focus("#terminal-line").await, "a keyboard would cover the words");
+    assert_eq!(page.audit("a tapped command").await, [""; 0]);
+    page.assert_fits().await;
+    page.tap("#terminal-send").await;
+    page.tick_until_found(".node[data-port='7004'][aria-label*='replica of 7000']").await;
+    page.find("main[data-actions='1']").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn tab_completes_a_command_and_the_next_task_leaves_the_focus_in_the_terminal() {
+    let Some((_browser, _server, page)) = opened(TASKS, Screen::DESKTOP).await else { return };
+    page.click("[data-sender='7004']").await;
+    page.type_into("#terminal-line", &["c", " ", " ", key::ENTER].join(key::TAB)).await;
+    page.wait_for_text(".entered", "7004> CLUSTER REPLICATE <id 7000>").await;
+    page.tick_until_found("main input").await;
+    page.wait_until_stable().await;
+    assert!(page.has_focus("#terminal-line").await);
+}
+
+#[tokio::test]
+async fn a_lesson_keeps_its_output_in_view_and_marks_the_steps_of_the_simulator() {
+    let lab = "\n```lab\n7000> PING\nPONG\n```\n";
+    let blocks = [lab, &"\nIt answers.\n".repeat(40), lab].concat();
+    let Some((_browser, _server, page)) = opened(&blocks, Screen::DESKTOP).await else { return };
+    page.click("#primary.run").await;
+    to_present(&page).await;
+    page.wait_until_stable().await;
+    let ([_, output, ..], [_, column, ..]) =
+        (page.bounding_box(".output").await, page.bounding_box("main").await);
+    assert!(output >= column, "the output is {} px above the column", column - output);
+
+    page.click(".node[data-port='7001']").await;
+    page.wait_for_text("[role=menuitem]", "Add a replica").await;
+    page.click("[role=menuitem]").await;
+    to_present(&page).await;
+    page.find(".node[data-port='7006'][data-role=replica]").await;
+    page.click("#terminal-button").await;
+    page.type_into("#terminal-line", &format!("kill 7006{}", key::ENTER)).await;
+    page.wait_for_text("#terminal-log", "kill 7006").await;
+    let marked = "return [...document.querySelectorAll('[data-simulated]')]
+        .map((line) => line.textContent);";
+    assert_eq!(page.evaluate(marked).await, json!(["$ add node 7006", "$ kill 7006"]));
+}

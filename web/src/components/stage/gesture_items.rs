@@ -1,0 +1,60 @@
+//! The menu item of each gesture on a node. Levels, lessons, incidents and the sandbox share these
+//! words.
+
+use hashslot_core::lesson::Gesture;
+use hashslot_lesson::format::Object;
+use hashslot_message::{Arg, message};
+
+use super::menu_items::{Item, MenuAction, item, lines};
+
+/// The item for a gesture that needs nothing but its node.
+pub fn simple(gesture: Gesture, line: String) -> Option<Item> {
+    of(gesture, &Object::None, vec![line])
+}
+
+/// The item that runs `steps`; `None` if the gesture has no fixed words in a node's menu.
+pub fn of(gesture: Gesture, object: &Object, steps: Vec<String>) -> Option<Item> {
+    let item = |text| lines(text, steps);
+    Some(match (gesture, object) {
+        (Gesture::Stop, _) => item(message!("Stop process")).or(message!("Stop")),
+        (Gesture::Start, _) => {
+            item(message!("Start process")).or(message!(context "node": "Start"))
+        }
+        (Gesture::FailOver, _) => {
+            item(message!("Take over")).or(message!("Take")).by("CLUSTER FAILOVER")
+        }
+        (Gesture::AddMaster, _) => item(message!("Add a server")),
+        (Gesture::AddReplica, _) => item(message!("Add a replica")).or(message!("+ Replica")),
+        (Gesture::Replicate, Object::Master(master)) => {
+            item(message!("Become a replica of {master}", master = Arg::Node(master.number())))
+                .or(message!("Choose"))
+                .by("CLUSTER REPLICATE")
+        }
+        (Gesture::Balance, _) => item(message!("Balance the slots")),
+        (Gesture::Drain, _) => item(message!("Give all slots away")).or(message!("Choose")),
+        (Gesture::Remove, _) => item(message!("Remove from the cluster")).or(message!("Choose")),
+        (Gesture::CutLink, _) => item(message!("Cut the link")).or(message!("Cut")),
+        (Gesture::CutOff, _) => item(message!("Cut off from all")).or(message!("Cut")),
+        (Gesture::MoveKey, Object::Key(key)) => {
+            item(message!("Move {key}", key)).or(message!("Move")).by("MIGRATE")
+        }
+        (Gesture::HandOver, _) => {
+            item(message!("Hand the slot over")).or(message!("Hand over")).by("CLUSTER SETSLOT")
+        }
+        (Gesture::Place, Object::Machine(machine)) => {
+            item(message!("Move to machine {machine}", machine))
+        }
+        (Gesture::PowerOff, Object::Machine(name)) => {
+            item(message!("Power off machine {name}", name)).or(message!("Power off"))
+        }
+        (Gesture::PowerOn, Object::Machine(name)) => {
+            item(message!("Restore machine {name}", name)).or(message!("Restore"))
+        }
+        _ => return None,
+    })
+}
+
+/// The item that connects the terminal to a node.
+pub fn type_command(port: u16) -> Item {
+    item(message!("Type a command ..."), MenuAction::Connect(port))
+}
