@@ -124,7 +124,7 @@ impl BuiltinLesson {
                 false => Some(name).filter(|_| !builtin.is_incident()),
             };
             let number = digits.and_then(|digits| digits.parse::<u16>().ok());
-            builtin.id == name || builtin.file == name || number == Some(builtin.number())
+            builtin.id == name || builtin.has_file(name) || number == Some(builtin.number())
         })
     }
 
@@ -135,7 +135,14 @@ impl BuiltinLesson {
         let is_elsewhere = path.contains(':') || path.starts_with("//");
         let file = path.rsplit('/').next().filter(|_| !is_elsewhere)?;
         BuiltinLesson::all()
-            .find(|builtin| builtin.file == file || file.strip_suffix(".md") == Some(builtin.id))
+            .find(|builtin| builtin.has_file(file) || file.strip_suffix(".md") == Some(builtin.id))
+    }
+
+    /// Whether `file` names this lesson. An incident's number differs between releases.
+    fn has_file(&self, file: &str) -> bool {
+        let is_digit = |sign: char| sign.is_ascii_digit();
+        let [own, other] = [self.file, file].map(|name| name.trim_start_matches(is_digit));
+        self.file == file || own == other && self.is_incident()
     }
 
     /// Whether this is one of the built-in levels.

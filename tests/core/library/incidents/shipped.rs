@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use hashslot_core::lab::incident::IncidentRequest;
-use hashslot_core::lab::{BUILTIN_INCIDENTS, RequestKind, ResponseKind};
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BuiltinLesson, RequestKind, ResponseKind};
 use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::test_lab::TestLab;
 
@@ -28,9 +28,9 @@ fn each_variant_has_causes_whose_length_gives_nothing_away() {
 }
 
 #[test]
-fn the_last_hint_of_the_first_incident_has_a_line_that_solves_it() {
+fn the_last_hint_of_the_new_shop_has_a_line_that_solves_it() {
     for seed in 0..3 {
-        let mut page = TestLab::at(BUILTIN_INCIDENTS[0].id);
+        let mut page = TestLab::at("the-new-shop");
         let mut state = ask(&mut page, IncidentRequest::Start { seed });
         while state.hints_left > 0 {
             state = ask(&mut page, IncidentRequest::Hint);
@@ -41,13 +41,21 @@ fn the_last_hint_of_the_first_incident_has_a_line_that_solves_it() {
 }
 
 #[test]
-fn twelve_short_incidents_are_listed_after_the_lessons() {
+fn fifteen_short_incidents_are_listed_after_the_lessons() {
     let ResponseKind::Lessons(all) = TestLab::new().request(RequestKind::Lessons) else { panic!() };
     assert_eq!(all.iter().map(|info| &info.id).collect::<BTreeSet<_>>().len(), all.len());
     let listed: Vec<_> = all.iter().skip_while(|info| !info.is_incident).collect();
-    assert_eq!(listed.len(), 12);
+    assert_eq!(listed.len(), 15);
     assert!(listed.iter().all(|info| info.is_incident && (3..=10).contains(&info.minutes)));
     for builtin in BUILTIN_INCIDENTS {
         assert!(Lesson::parse(builtin.file, builtin.source).unwrap().incident().is_some());
     }
+}
+
+#[test]
+fn an_incident_is_found_by_its_released_file_name() {
+    assert_eq!(BuiltinLesson::find("01-the-new-shop.md").unwrap().id, "the-new-shop");
+    let linked = BuiltinLesson::linked("../incidents/02-two-programs.md");
+    assert_eq!(linked.unwrap().id, "two-programs");
+    assert!(BuiltinLesson::find("09-a-master-dies.md").is_none());
 }
