@@ -41,6 +41,9 @@ fn run_plays_piped_lines_in_place_of_the_solution() {
         assert!(open.contains(part), "{part}: {open}");
     }
     assert!(!open.contains("maxmemory 0") && !open.contains("The secret cause."), "{open}");
+    let improved = run(&[], &format!("{REPAIR}\ndone\nimprove\n7002> CONFIG REWRITE\n"));
+    let (_, second) = improved.split_once("but not perfectly").unwrap();
+    assert!(second.contains("The incident is solved.\n"), "{improved}");
     let repair = format!("{REPAIR}\n7002> CONFIG REWRITE\n");
     assert!(run(&[], &repair).contains("The incident is solved.\n"));
     let later = run(&[], "give up\n7001> ECHO later\n");

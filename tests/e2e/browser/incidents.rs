@@ -51,7 +51,8 @@ async fn the_cause_is_hidden_until_the_repair_is_checked() {
     page.click(".hint").await;
     page.wait_for_text(".hints", "open slot").await;
     page.click(".known[data-port='7001']").await;
-    page.click(".ask button").await;
+    page.click("[data-command='CLUSTER NODES']").await;
+    page.wait_for_text("label[for=terminal-line]", ":7001>").await;
     page.wait_for_text(".known[data-port='7001'] .surprise", "8955").await;
     assert_eq!(
         page.evaluate("return document.querySelectorAll('.surprise').length").await,
@@ -106,4 +107,25 @@ async fn giving_up_on_a_phone_does_not_count_as_done() {
         .await;
     page.goto(&course).await;
     page.find(&format!("{item}[data-state=begun]")).await;
+}
+
+#[tokio::test]
+async fn a_program_is_restarted_by_a_button_and_the_repair_is_improved() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let page = browser.open(&server.lesson("the-new-shop"), Screen::DESKTOP, Theme::Light).await;
+    page.find("#symptom").await;
+    enter(&page, "7000> CONFIG SET appendonly no").await;
+    page.click("#programs summary").await;
+    page.click("#programs [data-kind=aware]").await;
+    page.wait_for_text("#terminal-log", "shop has started again").await;
+    page.click("#declare").await;
+    page.click("#pass-cause").await;
+    page.click("#improve").await;
+    page.wait_for_text("#to-improve", "appendonly").await;
+    assert_eq!(page.audit("incident-improve").await, Vec::<String>::new());
+    enter(&page, "7000> CONFIG SET appendonly yes").await;
+    page.click("#declare").await;
+    page.find("#verdict:not(:has(.broken, #improve))").await;
+    page.assert_clean().await;
 }

@@ -2,11 +2,12 @@
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{Debrief, IncidentRequest, IncidentState};
-use hashslot_message::Message;
+use hashslot_lesson::incident::VerdictRow;
 use yew::prelude::*;
 
-use super::cause;
+use super::{cause, request};
 use crate::components::prose::Prose;
+use crate::components::step::step_row;
 use crate::lab::{LessonInfo, RequestKind};
 use crate::lab_client::LabClient;
 use crate::locale::{course_page, plain, render, t};
@@ -19,19 +20,7 @@ pub fn view(
     next: Option<&LessonInfo>,
     client: &LabClient,
 ) -> Html {
-    let item = |question: &Message, answer: &Message, is_good: bool| {
-        let (class, sign) = if is_good { ("met", "\u{2713}") } else { ("broken", "\u{2717}") };
-        html! {
-            <li {class}>
-                <span class="box" aria-hidden="true">{ sign }</span>
-                <div><span class="dim">{ render(question) }</span><p>{ render(answer) }</p></div>
-            </li>
-        }
-    };
-    let on_again = {
-        let (client, seed) = (client.clone(), incident.seed.wrapping_add(1));
-        move |_: MouseEvent| client.look(RequestKind::Incident(IncidentRequest::Start { seed }))
-    };
+    let on_again = request(client, IncidentRequest::Start { seed: incident.seed.wrapping_add(1) });
     let (address, words) = match next {
         Some(next) => (
             format!("#lesson={}", next.id),
@@ -41,7 +30,6 @@ pub fn view(
     };
     let is_solved = debrief.verdict.is_solved;
     let report = debrief.verdict.report();
-    let items = report.iter().map(|row| item(&row.question, &row.answer, row.is_good));
     let heading = match is_solved {
         true if debrief.verdict.is_clean() => t!("Solved"),
         true => t!("Solved, but not perfectly"),
@@ -53,7 +41,13 @@ pub fn view(
             { for debrief.verdict.cause.iter().map(cause::answer) }
             <section id="verdict" class="card" data-solved={is_solved.to_string()} role="status">
                 <h2>{ heading }</h2>
-                <ul class="checks">{ for items }</ul>
+                <ul class="checks">{ for report.iter().map(verdict_row) }</ul>
+                if is_solved && !debrief.verdict.is_clean() {
+                    <button id="improve" class="primary" type="button"
+                        onclick={request(client, IncidentRequest::Improve)}>
+                        { t!("Improve my repair") }
+                    </button>
+                }
             </section>
             <p class="buttons">
                 <button id="watch-incident" type="button"
@@ -78,6 +72,19 @@ pub fn view(
     }
 }
 
+/// Renders one question of a verdict, with its answer.
+pub fn verdict_row(row: &VerdictRow) -> Html {
+    let (class, sign) = if row.is_good { ("met", "\u{2713}") } else { ("broken", "\u{2717}") };
+    html! {
+        <li {class}>
+            <span class="box" aria-hidden="true">{ sign }</span>
+            <div>
+                <span class="dim">{ render(&row.question) }</span><p>{ render(&row.answer) }</p>
+            </div>
+        </li>
+    }
+}
+
 /// A click handler that returns to the learner's run, sends `start`, and plays from there.
 fn watch(client: &LabClient, start: RequestKind) -> Callback<MouseEvent> {
     let client = client.clone();
@@ -96,7 +103,7 @@ fn steps<'a>(title: String, lines: impl Iterator<Item = &'a String>) -> Html {
         <details class="setup">
             <summary>{ title }</summary>
             <div class="transcript">
-                { for lines.map(|line| html! { <code class="prompt">{ line }</code> }) }
+                { for lines.map(|line| step_row(line)) }
             </div>
         </details>
     }

@@ -7,16 +7,17 @@ mod cause;
 mod column;
 mod debrief;
 mod known_nodes;
+mod programs;
 mod task;
 
 pub use column::IncidentColumn;
-use hashslot_core::lab::incident::IncidentState;
+use hashslot_core::lab::incident::{IncidentRequest, IncidentState};
 pub use known_nodes::KnownNodes;
 use yew::prelude::*;
 
-use crate::lab::ViewState;
+use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::LabClient;
-use crate::model::Action;
+use crate::model::{Action, TerminalInput};
 
 /// The incident of `shown`, until its debrief.
 pub fn open_in(shown: &ViewState) -> Option<&IncidentState> {
@@ -32,5 +33,12 @@ pub fn is_begun(incident: &IncidentState) -> bool {
 /// A click handler that enters `line` in the terminal.
 fn enter(client: &LabClient, line: String) -> Callback<MouseEvent> {
     let client = client.clone();
-    Callback::from(move |_| client.dispatch(Action::Enter(line.clone())))
+    let input = TerminalInput::Run { node: None, lines: vec![line] };
+    Callback::from(move |_| client.dispatch(Action::Terminal(input.clone())))
+}
+
+/// A click handler that sends `request` to the lab.
+fn request(client: &LabClient, request: IncidentRequest) -> Callback<MouseEvent> {
+    let client = client.clone();
+    Callback::from(move |_| client.look(RequestKind::Incident(request)))
 }

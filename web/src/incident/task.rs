@@ -6,24 +6,33 @@ use hashslot_core::lab::incident::{
 use hashslot_message::Message;
 use yew::prelude::*;
 
-use super::enter;
+use super::debrief::verdict_row;
+use super::programs::Programs;
+use super::{enter, request};
 use crate::components::prose::prose;
-use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
 use crate::locale::{render, t};
 
 /// Renders the task of an open incident.
 pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
-    let ask = |request: IncidentRequest| {
-        let client = client.clone();
-        Callback::from(move |_: MouseEvent| client.look(RequestKind::Incident(request)))
-    };
+    let ask = |kind| request(client, kind);
+    let ports: Vec<u16> = incident.nodes.iter().map(|node| node.port).collect();
+    let is_improving = incident.earlier.is_some();
     let checks = incident.checks.iter().map(|wanted| check(wanted, client));
     let has_failed =
         incident.checks.iter().any(|check| matches!(check.result, CheckResult::Failed(_)));
     html! {
         <>
-            <blockquote id="symptom">{ prose(&incident.symptom) }</blockquote>
+            if let Some(report) = incident.earlier.as_ref().map(|verdict| verdict.report()) {
+                <section id="to-improve" class="card" aria-label={t!("Improve my repair")}>
+                    <span class="kind">{ t!("It works, but this is still open") }</span>
+                    <ul class="checks">
+                        { for report.iter().filter(|row| !row.is_good).map(verdict_row) }
+                    </ul>
+                </section>
+            } else {
+                <blockquote id="symptom">{ prose(&incident.symptom) }</blockquote>
+            }
             <section class="card goal" aria-label={t!("Your task")}>
                 <span class="kind">{ t!("The check will try this") }</span>
                 <ul class="checks">{ for checks }</ul>
@@ -41,6 +50,9 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                     }
                 </div>
             </section>
+            if !incident.programs.is_empty() {
+                <Programs names={incident.programs.clone()} {ports} />
+            }
             <details id="operator-tools">
                 <summary>{ t!("What you can type") }</summary>
                 <dl>
@@ -57,14 +69,16 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                     onclick={ask(IncidentRequest::DeclareThenAsk)}>
                     { t!("Check my repair") }
                 </button>
-                if incident.hints_left > 0 {
-                    <button class="hint" type="button" onclick={ask(IncidentRequest::Hint)}>
+                // The button stays after the last hint, or Give up would take its place.
+                if !is_improving && incident.hints_left + incident.hints.len() > 0 {
+                    <button class="hint" type="button" disabled={incident.hints_left == 0}
+                        onclick={ask(IncidentRequest::Hint)}>
                         { t!("Hint ({left})", left = incident.hints_left) }
                     </button>
                 }
                 <button class="give-up" type="button"
                     onclick={ask(IncidentRequest::GiveUpThenAsk)}>
-                    { t!("Give up") }
+                    { if is_improving { t!("Back to the result") } else { t!("Give up") } }
                 </button>
             </p>
         </>

@@ -14,6 +14,7 @@ use crate::typed;
 
 const HOW: &str = "Type commands, as in 7000> CLUSTER NODES. `help` lists your tools, `hint` \
     gives a hint, `done` says that it is repaired, and `give up` shows the cause.";
+const IMPROVE: &str = "improve";
 const STILL_OPEN: &str = "The input has ended, and the incident is not solved. The line `give up` \
     shows the cause, and --no-input plays a solution.";
 
@@ -33,7 +34,30 @@ impl Play {
             None if self.learner.is_interactive() => self.work_on_incident()?,
             None => self.play_solution()?,
         }
-        self.debrief()
+        self.debrief()?;
+        while self.wants_to_improve()? {
+            self.request(IncidentRequest::Improve)?;
+            self.work_on_incident()?;
+            self.debrief()?;
+        }
+        Ok(())
+    }
+
+    /// Waits for Enter. After an imperfect repair, a user at a terminal may reopen it instead.
+    fn wants_to_improve(&mut self) -> Result<bool, Failure> {
+        let state = self.incident_state();
+        let is_clean = state.verdict().is_some_and(|verdict| verdict.is_clean());
+        if !self.learner.is_interactive() || !state.is_solved() || is_clean {
+            return self.wait("Press Enter to end:").map(|()| false);
+        }
+        loop {
+            self.screen.prompt("Type `improve` to work on your repair, or press Enter to end:")?;
+            match self.read_input()? {
+                UserInput::Text(text) if text == IMPROVE => return Ok(true),
+                UserInput::Text(text) => self.do_line(&text)?,
+                UserInput::Enter | UserInput::Numbers(_) => return Ok(false),
+            }
+        }
     }
 
     fn work_on_incident(&mut self) -> Result<(), Failure> {
@@ -82,6 +106,9 @@ impl Play {
                 self.handle_line(&text)?;
                 is_declared = self.incident_state().declarations > before.declarations;
                 self.debrief()?;
+            } else if text == IMPROVE {
+                self.request(IncidentRequest::Improve)?;
+                is_declared = false;
             } else {
                 self.do_line(&text)?;
             }
@@ -173,7 +200,7 @@ impl Play {
         if self.learner.is_interactive() {
             self.screen.say("Now `why 7000` and `events` work, too. --seed 1 moves the fault.")?;
         }
-        self.wait("Press Enter to end:")
+        Ok(())
     }
 
     fn incident_state(&self) -> IncidentState {

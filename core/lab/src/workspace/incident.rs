@@ -93,6 +93,9 @@ impl Workspace {
         self.player.handle_incident(request)?;
         if request == IncidentRequest::PlaySolution {
             self.seek(began.since(self.origin()));
+        } else if request == IncidentRequest::Improve {
+            viewpoint.by = None;
+            self.show_present();
         } else if self.player.open_incident().is_none() {
             self.show_present();
         }

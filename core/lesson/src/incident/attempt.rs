@@ -44,6 +44,8 @@ pub struct Attempt {
     verdict: Option<Verdict>,
     /// The unanswered root-cause question. The verdict is withheld until it is answered or passed.
     question: Option<CauseQuestion>,
+    /// The verdict on a repair that is being improved.
+    earlier: Option<Verdict>,
 }
 
 impl Attempt {
@@ -65,6 +67,7 @@ impl Attempt {
             results: Vec::new(),
             verdict: None,
             question: None,
+            earlier: None,
         })
     }
 
@@ -104,10 +107,24 @@ impl Attempt {
 
     /// Reveals one more hint; fails if there is none.
     pub fn hint(&mut self) -> Result<(), Refusal> {
-        if self.effort.hints as usize >= self.run.incident.hints.len() {
+        if self.hints_left() == 0 {
             return Err(refusal!("there are no more hints: go on, or give up to see the solution"));
         }
         self.effort.hints += 1;
+        Ok(())
+    }
+
+    /// Hints cost stars, so there are none once the incident has been solved.
+    fn hints_left(&self) -> usize {
+        let left = self.run.incident.hints.len() - self.effort.hints as usize;
+        if self.earlier.is_some() { 0 } else { left }
+    }
+
+    /// Reopens a solved incident. Its verdict stands until another check passes.
+    pub fn improve(&mut self) -> Result<(), Refusal> {
+        let solved = self.verdict.take_if(|verdict| verdict.is_solved);
+        let refusal = || refusal!("you can improve a repair only after its check has passed");
+        self.earlier = Some(solved.ok_or_else(refusal)?);
         Ok(())
     }
 
@@ -117,13 +134,19 @@ impl Attempt {
         self.declarations += 1;
         if assessment.is_solved() {
             let unsolved = Verdict::unsolved(&self.start, &assessment, self.effort);
-            self.verdict = Some(Verdict { is_solved: true, ..unsolved });
+            let cause = self.earlier.take().and_then(|earlier| earlier.cause);
+            self.verdict = Some(Verdict { is_solved: true, cause, ..unsolved });
         }
         self.results = assessment.results;
     }
 
-    /// Ends the attempt unsolved.
+    /// Ends the attempt unsolved, or with the verdict that was being improved.
     pub fn give_up(&mut self, session: &Session) {
+        if let Some(earlier) = self.earlier.take() {
+            self.results.fill(Ok(()));
+            self.verdict = Some(earlier);
+            return;
+        }
         let assessment = Assessment::of(session, &self.run, &self.start);
         self.verdict = Some(Verdict::unsolved(&self.start, &assessment, self.effort));
         self.results = assessment.results;
@@ -161,7 +184,6 @@ impl Attempt {
     /// Returns the state that the learner may see. `lesson` is the variant that is being played.
     pub fn state(&self, world: &World, lesson: &Lesson) -> IncidentState {
         let incident = &self.run.incident;
-        let (shown, left) = incident.hints.split_at(self.effort.hints as usize);
         let every =
             |recurring: &Recurring| format!("every {}: {}", recurring.period, recurring.step);
         let debrief = self.verdict.clone().filter(|_| !self.is_asking()).map(|verdict| Debrief {
@@ -177,8 +199,8 @@ impl Attempt {
         IncidentState {
             seed: self.seed,
             symptom: incident.symptom.clone(),
-            hints: shown.to_vec(),
-            hints_left: left.len(),
+            hints: incident.hints[..self.effort.hints as usize].to_vec(),
+            hints_left: self.hints_left(),
             checks: checks::described(incident, &self.results),
             declarations: self.declarations,
             steps: self.effort.steps,
@@ -187,6 +209,8 @@ impl Attempt {
             nodes: self.knowledge.nodes(world),
             debrief,
             question: self.question.clone(),
+            earlier: self.earlier.clone(),
+            programs: self.run.programs(),
         }
     }
 }

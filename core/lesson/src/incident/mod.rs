@@ -2,7 +2,8 @@
 //!
 //! The hidden steps and the learner's steps form one run, on the lesson's main branch. Nothing can
 //! be undone while the incident is open, and the lab answers no request that would show more than
-//! the learner has found out. Afterwards it is an ordinary finished lesson.
+//! the learner has found out. Afterwards it is an ordinary finished lesson, until the learner
+//! reopens it to improve the repair.
 //!
 //! | module | job |
 //! |---|---|
@@ -99,6 +100,9 @@ pub enum IncidentRequest {
     GiveUpThenAsk,
     /// Answers the root-cause question with the 0-based `option`; `None` skips the question.
     NameCause { option: Option<usize> },
+    /// Reopens a solved incident, so that the repair can be changed and checked again. `GiveUp`
+    /// then returns to the last verdict.
+    Improve,
 }
 
 /// The state of an incident, for display.
@@ -129,6 +133,10 @@ pub struct IncidentState {
     pub debrief: Option<Debrief>,
     /// The pending root-cause question, to answer or skip before `debrief` is revealed.
     pub question: Option<CauseQuestion>,
+    /// The last verdict, while the learner improves the repair.
+    pub earlier: Option<Verdict>,
+    /// The named clients that the checks or the learner have used.
+    pub programs: Vec<String>,
 }
 
 /// A line that the learner typed, and its output.
@@ -168,14 +176,19 @@ impl IncidentState {
         self.debrief.is_none()
     }
 
+    /// The last verdict that the learner has seen.
+    pub fn verdict(&self) -> Option<&Verdict> {
+        self.debrief.as_ref().map(|debrief| &debrief.verdict).or(self.earlier.as_ref())
+    }
+
     /// Whether the learner has repaired the incident or given up.
     pub fn has_ended(&self) -> bool {
         self.debrief.is_some() || self.question.is_some()
     }
 
-    /// Whether the incident has ended with a repair.
+    /// Whether the incident has been repaired, even if the learner is improving the repair.
     pub fn is_solved(&self) -> bool {
-        self.debrief.as_ref().is_some_and(|debrief| debrief.verdict.is_solved)
+        self.verdict().is_some_and(|verdict| verdict.is_solved)
             || self.question.as_ref().is_some_and(|question| question.is_solved)
     }
 }

@@ -293,6 +293,15 @@ impl Run {
         session.trace().from(from).filter(|event| !hidden.contains(&event.id.owner)).collect()
     }
 
+    /// The names of the applications among [`Run::known_clients`].
+    pub fn programs(&self) -> Vec<String> {
+        let name = |prompt: &ClientName| match prompt {
+            ClientName::Named(name) => Some(name.as_str().to_owned()),
+            ClientName::Node(_) | ClientName::Cli => None,
+        };
+        self.prompts.iter().filter_map(name).collect()
+    }
+
     /// The clients visible to the learner: those in the repair checks, and those used so far.
     pub fn known_clients(&self, world: &World) -> Vec<ActorId> {
         let clients = self.prompts.iter().filter_map(|prompt| world.client(prompt));

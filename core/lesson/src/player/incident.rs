@@ -44,6 +44,8 @@ impl Player {
     ///
     /// If the lesson is no incident or the request does not fit its state.
     pub fn handle_incident(&mut self, request: IncidentRequest) -> Result<(), Refusal> {
+        // A learner who improves a repair has read the cause already.
+        let is_explained = self.next() == RunnerRequest::Done;
         let attempt =
             self.incident.as_mut().ok_or_else(|| refusal!("this lesson is not an incident"))?;
         match (request, attempt.is_open()) {
@@ -62,18 +64,25 @@ impl Player {
                     "the solution opens after the incident: take a hint, or give up"
                 ));
             }
+            (IncidentRequest::Improve, _) => {
+                attempt.improve()?;
+                self.back_to_lesson();
+                return Ok(());
+            }
             (_, false) => return Err(refusal!("this incident has ended: start a new attempt")),
             (IncidentRequest::Hint, true) => attempt.hint()?,
-            (IncidentRequest::Declare, true) => attempt.declare(&self.session),
-            (IncidentRequest::GiveUp, true) => attempt.give_up(&self.session),
-            (IncidentRequest::DeclareThenAsk, true) => {
+            (IncidentRequest::Declare | IncidentRequest::DeclareThenAsk, true) => {
                 attempt.declare(&self.session);
-                attempt.ask_for_cause();
             }
-            (IncidentRequest::GiveUpThenAsk, true) => {
+            (IncidentRequest::GiveUp | IncidentRequest::GiveUpThenAsk, true) => {
                 attempt.give_up(&self.session);
-                attempt.ask_for_cause();
             }
+        }
+        if is_explained {
+            return Ok(());
+        }
+        if matches!(request, IncidentRequest::DeclareThenAsk | IncidentRequest::GiveUpThenAsk) {
+            attempt.ask_for_cause();
         }
         if !attempt.is_open() {
             self.runner.answer(Observation::Seen).expect("the lesson stands at its incident");

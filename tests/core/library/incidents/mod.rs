@@ -3,6 +3,7 @@
 mod cause;
 mod format;
 mod hidden;
+mod improving;
 mod knowledge;
 mod shipped;
 mod surprises;
