@@ -1,5 +1,6 @@
 //! The server of a live class, with scripted pages.
 
+mod challenges;
 mod durability;
 pub mod follower;
 mod following;

@@ -1,7 +1,7 @@
 //! The hooks that report to the class what happens in the lab: the place, answers and solutions.
 
 use hashslot_core::lab::class::{Place, Request, Solution, Vote};
-use hashslot_lab::class::{answers, solved_blocks};
+use hashslot_lab::class::{answers, solved_blocks, stars_marker};
 use yew::prelude::*;
 
 use super::{Class, Mode};
@@ -44,7 +44,10 @@ pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
         news.into_iter().for_each(|vote| on_send.emit(Request::Vote(vote)));
     });
 
-    let solved = own.map(|((key, shown), _)| (key.to_string(), solved_blocks(shown)));
+    let solved = own.map(|((key, shown), lesson)| {
+        let blocks = solved_blocks(shown).into_iter().chain(stars_marker(lesson, &shown.lesson));
+        (key.to_string(), Vec::from_iter(blocks))
+    });
     let (on_send, client) = (class.on_send.clone(), client.clone());
     use_effect_with(solved.filter(|(_, blocks)| !blocks.is_empty()), move |solved| {
         let Some((lesson, blocks)) = solved.clone() else { return };

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use hashslot_core::lesson::Lesson;
-use hashslot_lab::revision::{is_question, wording};
+use hashslot_core::lesson::{Block, Lesson};
+use hashslot_lab::revision::{is_challenge, is_question, wording};
 use serde::{Deserialize, Serialize};
 
 /// The text of a lesson as students got it. It is a part of the stored journal.
@@ -35,6 +35,13 @@ pub struct Version {
     pub lesson: Lesson,
     /// The tasks by block.
     pub tasks: BTreeMap<usize, TaskId>,
+}
+
+impl Version {
+    /// The level's challenge, if it has one.
+    pub(in crate::class) fn challenge(&self) -> Option<TaskId> {
+        self.tasks.get(&self.lesson.challenge()?.0).copied()
+    }
 }
 
 /// All versions, in the order in which they were taught.
@@ -78,14 +85,15 @@ impl Lessons {
             *count += 1;
         }
         let kept: Vec<&TaskId> = identities.iter().filter_map(|(_, of)| self.ids.get(of)).collect();
-        let mut removed: Vec<(bool, TaskId)> = (before.iter())
+        let kind_of = |block: &Block| (is_question(block), is_challenge(block));
+        let mut removed: Vec<(_, TaskId)> = (before.iter())
             .flat_map(|version| version.tasks.iter().map(move |task| (version, task)))
             .filter(|(_, (_, id))| !kept.contains(id))
-            .map(|(version, (&block, &id))| (is_question(&version.lesson.blocks[block]), id))
+            .map(|(version, (&block, &id))| (kind_of(&version.lesson.blocks[block]), id))
             .collect();
         let mut tasks = BTreeMap::new();
         for (block, identity) in identities {
-            let (number, kind) = (self.ids.len(), is_question(&lesson.blocks[block]));
+            let (number, kind) = (self.ids.len(), kind_of(&lesson.blocks[block]));
             let id = self.ids.entry(identity).or_insert_with(|| {
                 let revised = removed.iter().position(|&(old, _)| old == kind);
                 TaskId { origin: revised.map_or(number, |at| removed.remove(at).1.origin), number }

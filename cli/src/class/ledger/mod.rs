@@ -171,11 +171,14 @@ impl Ledger {
         student.last_votes.insert(task, vote);
     }
 
-    fn solve(&mut self, student: usize, Solution { lesson, blocks, lab }: Solution) {
-        let Some(version) = self.lessons.position(&lesson) else { return };
-        let (tasks, student) = (&self.lessons.all()[version].tasks, &mut self.students[student]);
-        student.solved.extend(blocks.iter().filter_map(|block| tasks.get(block)));
-        student.solutions.push((version, lab));
+    fn solve(&mut self, student: usize, solution: Solution) {
+        let Some(index) = self.lessons.position(&solution.lesson) else { return };
+        let (version, student) = (&self.lessons.all()[index], &mut self.students[student]);
+        student.solved.extend(solution.blocks.iter().filter_map(|block| version.tasks.get(block)));
+        if let Some((challenge, (stars, _))) = version.challenge().zip(solution.stars()) {
+            student.note_stars(challenge, stars);
+        }
+        student.solutions.push((index, solution.lab));
     }
 }
 

@@ -21,6 +21,9 @@ pub struct Student {
     pub(in crate::class) last_votes: BTreeMap<TaskId, Vote>,
     /// The goals that the student's page has reported.
     pub solved: BTreeSet<TaskId>,
+    /// The most stars that it has reported for each challenge.
+    #[doc(hidden)]
+    pub stars: BTreeMap<TaskId, usize>,
     /// The labs of these reports, without their lesson, each with the index of its version.
     pub solutions: Vec<(usize, String)>,
     /// The storage keys of lessons with votes, whose text nobody has.
@@ -44,6 +47,11 @@ impl Student {
         matches!(self.status, Status::Present | Status::Released)
     }
 
+    pub(super) fn note_stars(&mut self, challenge: TaskId, stars: usize) {
+        let best = self.stars.entry(challenge).or_default();
+        *best = stars.max(*best);
+    }
+
     /// Takes over the devices and the work of `other`, who is the same person.
     pub(super) fn absorb(&mut self, other: Student) {
         for (task, answer) in other.answers {
@@ -56,6 +64,7 @@ impl Student {
         self.person = self.person.take().or(other.person);
         self.tokens.extend(other.tokens);
         self.solved.extend(other.solved);
+        other.stars.into_iter().for_each(|(task, stars)| self.note_stars(task, stars));
         self.solutions.extend(other.solutions);
         self.unknown_lessons.extend(other.unknown_lessons);
     }

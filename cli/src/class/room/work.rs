@@ -8,7 +8,7 @@ use hashslot_lab::class::Refusal;
 
 use super::{Outcome, Room};
 use crate::class::journal::Record;
-use crate::class::ledger::{Uncounted, is_question};
+use crate::class::ledger::{Student, Uncounted, is_question};
 use crate::class::syllabus::options_of;
 
 /// The maximum size of a solution's lab, without its lesson.
@@ -69,16 +69,19 @@ impl Room {
         verdict.map_err(refusal_of)
     }
 
-    /// Records a solution that has a new goal. Only `results` replays it.
+    /// Records a solution that has a new goal, or more stars. Only `results` replays it.
     pub(super) fn solve(&mut self, student: usize, mut solution: Solution) -> Outcome {
         let version = self.ledger.lessons.find(&solution.lesson).ok_or(Refusal::NoSuchLesson)?;
-        let solved = &self.ledger.students[student].solved;
+        let Student { solved, stars: best, .. } = &self.ledger.students[student];
+        let claimed = version.challenge().zip(solution.stars());
+        let better = claimed.filter(|(challenge, (stars, _))| best.get(challenge) < Some(stars));
         let goals = version.tasks.iter().filter(|&(&block, task)| {
             let content = &version.lesson.blocks[block];
             let named = if let Block::Incident(_) = content { Solution::INCIDENT } else { block };
             !is_question(content) && !solved.contains(task) && solution.blocks.contains(&named)
         });
         solution.blocks = goals.map(|(&block, _)| block).collect();
+        solution.blocks.extend(better.map(|(_, (_, marker))| marker));
         if solution.blocks.is_empty() {
             return Ok(());
         }

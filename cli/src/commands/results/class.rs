@@ -90,11 +90,13 @@ impl<'a> Marks<'a> {
         }
     }
 
-    /// Replays the labs that the page has sent by itself, unless a hand-in has all their goals.
+    /// Replays the labs that the page has sent by itself, unless a hand-in has all their stars.
     fn add_solutions(&mut self, ledger: &'a Ledger, student: &Student) {
         for (version, lab) in student.solutions.iter().rev() {
             let version = &ledger.lessons.all()[*version];
-            let is_reached = |id| self.tasks.get(id).is_some_and(|(_, task)| task.stars > 0);
+            let claimed = |id| student.stars.get(id).copied().unwrap_or(1);
+            let is_reached =
+                |id| self.tasks.get(id).is_some_and(|(_, task)| task.stars >= claimed(id));
             if version.tasks.values().any(|id| student.solved.contains(id) && !is_reached(id)) {
                 self.add_lab(ledger, version, lab);
             }

@@ -35,7 +35,7 @@ pub fn of_incident(block: &Block, incident: &IncidentState) -> Task {
         line: block.line(),
         text: incident.symptom.plain_text(),
         is_goal: true,
-        is_right: incident.has_ended().then_some(is_solved),
+        is_right: (is_solved || incident.has_ended()).then_some(is_solved),
         stars: if is_solved { 3 - incident.hints.len().min(2) } else { 0 },
         chosen: Vec::new(),
     }
@@ -53,8 +53,9 @@ pub fn of_block(block: &Block, verdict: Option<&RunnerRequest>) -> Option<Task> 
         (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Goal(goal)) => {
             (spent.is_some(), spent.map_or(0, |spent| goal.stars(spent)))
         }
-        // A task has no par: any way to finish it is worth the same.
-        (Some(RunnerRequest::GoalVerdict { .. }), Block::Task(_)) => (true, 3),
+        (Some(RunnerRequest::GoalVerdict { spent, .. }), Block::Task(task)) => {
+            (spent.is_some(), task.stars(*spent))
+        }
         _ => return untried(block),
     };
     Some(Task { is_right: Some(is_reached), stars, ..untried(block)? })

@@ -85,7 +85,7 @@ fn replay(student: &str, text: String) -> Result<Work, String> {
                 is_finished: state.pause == Pause::Over || state.ask == RunnerRequest::Done,
                 tasks: lesson.blocks.iter().enumerate().filter_map(task).collect(),
                 remark: note,
-                incident: shown.incident.clone().and_then(|it| Some(it.debrief?.verdict)),
+                incident: shown.incident.as_ref().and_then(|incident| incident.verdict().cloned()),
                 is_verified: true,
                 is_level: lesson.is_level(),
                 original_title: None,

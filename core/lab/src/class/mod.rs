@@ -19,7 +19,7 @@ pub use follow::{Place, step_towards};
 pub use overview::{Invitation, Overview, Position, RosterRow, Solvers, Tally, TaskKind};
 pub use refusal::Refusal;
 pub(crate) use work::chosen_options;
-pub use work::{answers, solved_blocks};
+pub use work::{answers, solved_blocks, stars_marker};
 
 /// The URL path of the WebSocket.
 pub const SOCKET_PATH: &str = "class";
@@ -130,7 +130,8 @@ impl Vote {
 pub struct Solution {
     /// The lesson's storage key.
     pub lesson: String,
-    /// The block indices of the solved goals or level tasks, or [`Solution::INCIDENT`].
+    /// The block indices of the solved goals or level tasks, or [`Solution::INCIDENT`]; also a
+    /// marker for the stars of a challenge.
     pub blocks: Vec<usize>,
     /// The student's saved session, as link text. Replaying it solves `blocks`.
     pub lab: String,
@@ -139,6 +140,16 @@ pub struct Solution {
 impl Solution {
     /// A marker in `blocks` for a solved incident, whose real block index the page lacks.
     pub const INCIDENT: usize = u32::MAX as usize;
+    /// The markers in `blocks` for a challenge with one, two and three stars. They tell the server
+    /// that a lab is better than the one that it has.
+    pub(crate) const STARS: [usize; 3] =
+        [Self::INCIDENT - 1, Self::INCIDENT - 2, Self::INCIDENT - 3];
+
+    /// The stars that the lab claims for its challenge, with their marker.
+    #[doc(hidden)]
+    pub fn stars(&self) -> Option<(usize, usize)> {
+        (1..).zip(Self::STARS).find(|(_, marker)| self.blocks.contains(marker))
+    }
 }
 
 /// A teacher's change to a student of the roster.

@@ -38,3 +38,10 @@ pub fn solved_blocks(shown: &ViewState) -> Vec<usize> {
     });
     reached.map(|(&block, _)| block).collect()
 }
+
+/// The marker in [`Solution::blocks`] for the best try at the challenge, if that has a star.
+pub fn stars_marker(lesson: &Lesson, state: &LessonState) -> Option<usize> {
+    let (block, task, _) = lesson.challenge()?;
+    let RunnerRequest::GoalVerdict { spent, .. } = state.verdicts.get(&block)? else { return None };
+    Solution::STARS.get(task.stars(*spent).checked_sub(1)?).copied()
+}

@@ -11,7 +11,7 @@ use hashslot_lesson::RunnerRequest;
 use hashslot_lesson::format::{Block, Lesson};
 use hashslot_message::message;
 
-use super::{corresponding_tasks, wording};
+use super::{corresponding_tasks, is_challenge, wording};
 use crate::actions::{Action, ActionLog};
 use crate::class::chosen_options;
 use crate::level::LevelRequest;
@@ -55,8 +55,10 @@ impl Workspace {
         let before = self.pending.len();
         while let Some((block, log)) = self.pending.remove_entry(&self.player.block()) {
             let back = RunRequest::Play(PlayRequest::BackToLesson);
+            // A challenge can be tried again after it is won.
+            let has_tries = self.player.lesson().blocks.get(block).is_some_and(is_challenge);
             for request in [back].into_iter().chain(log.requests().unwrap_or_default()) {
-                let is_over = self.player.block() != block;
+                let is_over = self.player.block() != block && !has_tries;
                 if is_over || self.replay(&[request], &mut Viewpoint::default()).is_none() {
                     break;
                 }
@@ -69,14 +71,20 @@ impl Workspace {
     /// Replays `log`, and returns the work on each task; `None` if it exceeds the limits of a link.
     fn replay_by_task(&mut self, log: &ActionLog) -> Option<Pending> {
         let mut work = Pending::new();
+        let challenge = self.player.lesson().challenge().map(|(block, ..)| block);
         for action in log.iter() {
             let goes_on = matches!(action, Action::Continue(_) | Action::ContinueWithResult);
             if self.player.is_at_goal() && !goes_on {
                 work.entry(self.player.block()).or_default().push(action.clone());
             }
             self.replay(&action.requests(), &mut Viewpoint::default())?;
+            let is_begun = self.player.actions().last().map(|last| last.block) == challenge;
+            let is_about_it = matches!(action, Action::Level(LevelRequest::Challenge(_)));
+            if let Some(block) = challenge.filter(|_| is_begun || is_about_it) {
+                work.entry(block).or_default().push(action.clone());
+            }
         }
-        for action in self.player.actions() {
+        for action in self.player.actions().iter().filter(|done| Some(done.block) != challenge) {
             let lines = action.steps.iter().map(|done| done.step.to_string()).collect();
             work.entry(action.block).or_default().push(Action::Level(LevelRequest::Act(lines)));
         }

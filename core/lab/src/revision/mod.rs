@@ -68,6 +68,7 @@ fn corresponding_tasks(old: &Lesson, new: &Lesson) -> BTreeMap<usize, usize> {
         if matches!(block, Block::Goal(_) | Block::Task(_)) && !pairs.contains_key(&from) {
             let free = (0..new.blocks.len()).find(|to| {
                 discriminant(&new.blocks[*to]) == discriminant(block)
+                    && is_challenge(&new.blocks[*to]) == is_challenge(block)
                     && !pairs.values().any(|taken| taken == to)
             });
             pairs.extend(free.map(|to| (from, to)));
@@ -79,6 +80,11 @@ fn corresponding_tasks(old: &Lesson, new: &Lesson) -> BTreeMap<usize, usize> {
 /// Whether students vote on the block.
 pub fn is_question(block: &Block) -> bool {
     matches!(block, Block::Predict(_) | Block::Quiz(_))
+}
+
+/// Whether the block is a level's challenge, for which no work on another task stands in.
+pub fn is_challenge(block: &Block) -> bool {
+    matches!(block, Block::Task(task) if task.challenge.is_some())
 }
 
 /// A task's kind, text and options. The answer key is excluded, so a teacher can correct it.
@@ -95,6 +101,7 @@ pub fn wording(block: &Block) -> Option<Vec<String>> {
             ("quiz", &quiz.question, quiz.options.iter().map(|option| text(&option.text)).collect())
         }
         Block::Goal(goal) => ("goal", &goal.task, Vec::new()),
+        Block::Task(task) if is_challenge(block) => ("challenge", &task.text, Vec::new()),
         Block::Task(task) => ("task", &task.text, Vec::new()),
         Block::Incident(incident) => ("incident", &incident.symptom, Vec::new()),
         Block::Prose(_) | Block::Lab(_) | Block::Look(_) => return None,
