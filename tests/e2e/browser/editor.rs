@@ -247,3 +247,21 @@ async fn a_draft_that_is_open_twice_loses_no_key() {
     page.wait_for_value(&format!("return {other}.endsWith({TYPED:?})")).await;
     wait_for_source(&page, TYPED).await;
 }
+
+#[tokio::test]
+async fn a_task_of_a_new_level_is_recorded_and_previewed() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let page = start_page(&browser, &server, Screen::DESKTOP).await;
+    page.click("#new-level").await;
+    page.find(PASSED).await;
+    record(&page).await;
+    choose(&page, 7001, "Add a replica").await;
+    page.wait_for_text("#recorded", "add-node").await;
+    page.click("#as-task").await;
+    wait_for_source(&page, "when: masters without replica <= 2\nsolution: add replica 7001").await;
+    page.press("Give 7001 a copy.").await;
+    page.wait_for_text("main.level", "a copy.").await;
+    page.find(PASSED).await;
+    page.assert_clean().await;
+}

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 /// Syntax examples with their meanings.
-const ROWS: [(&str, &str); 18] = [
+const ROWS: [(&str, &str); 23] = [
     ("## Heading, **bold**, `code`", "Markdown for your text"),
     ("<!-- a note -->", "for teachers; the lesson does not show it"),
     ("7000> GET user:1", "asks the node 7000"),
@@ -22,6 +22,11 @@ const ROWS: [(&str, &str); 18] = [
     ("gone: 7001, keep: KEY", "a node that cannot be restarted; a key that must survive"),
     ("cause: TEXT, not: TEXT", "in an incident: the true cause, and two or more wrong ones"),
     ("hint: TEXT", "in a goal or an incident: students can ask for it"),
+    ("tools: stop, add replica", "in a level: what a click offers; command: is typed"),
+    ("day: STEP", "in a challenge: what happens when the shop opens"),
+    ("star: TEXT", "three in a challenge; indent a condition below, such as lost = 0"),
+    ("wrong: NAME", "a tempting way; indent its moves, and put the cursor there to see it"),
+    ("pace: 2s", "students act while the shop is open; each move takes this long"),
 ];
 
 pub fn help() -> Html {

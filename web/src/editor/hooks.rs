@@ -115,8 +115,10 @@ pub fn use_preview(
     client: &LabClient,
 ) {
     let block = lesson.and_then(|it| it.blocks.iter().rposition(|block| block.line() <= line));
+    // In a challenge, the line selects the way that is played.
+    let way = lesson.and_then(Lesson::challenge).filter(|(index, ..)| Some(*index) == block);
     let client = client.clone();
-    use_effect_with((text, block), move |(text, _)| {
+    use_effect_with((text, block, way.map(|_| line)), move |(text, ..)| {
         let mut request =
             text.as_ref().map(|it| AuthorRequest::Preview { text: it.to_string(), line });
         let is_current = Rc::new(());

@@ -7,6 +7,7 @@ use yew::prelude::*;
 
 use super::{Run, button};
 use crate::components::lesson::{element, scroll_to};
+use crate::components::step::step_row;
 use crate::components::transcript::output;
 use crate::lab::{RequestKind, ResponseKind};
 use crate::lab_client::{LabClient, use_lab_client};
@@ -19,8 +20,11 @@ const PRESENT: RequestKind = RequestKind::Seek { elapsed: SimDuration::MAX };
 /// The id, the name and the explanation of a button, and the action that it makes of the steps.
 type Use = (&'static str, &'static str, &'static str, fn(Vec<String>) -> EditAction);
 
-const USES: [Use; 4] = [
+/// The number of [`USES`] that a level can have.
+const LEVEL_USES: usize = 2;
+const USES: [Use; 5] = [
     ("as-steps", "Steps", "Students run them, and see the output.", EditAction::Steps),
+    ("as-task", "A task", "Students do this in a level.", EditAction::Task),
     ("as-prediction", "A prediction", "Students guess the last answer.", EditAction::Prediction),
     ("as-goal", "A goal", "Students must reach this state.", EditAction::Goal),
     ("as-incident", "An incident", "Students repair this, in a new draft.", EditAction::Incident),
@@ -34,6 +38,7 @@ pub struct Props {
     pub moment: (u32, Option<Run>),
     /// Why the last action failed, or what is being done.
     pub message: Html,
+    pub is_level: bool,
     pub on_action: Callback<EditAction>,
     pub on_cancel: Callback<()>,
 }
@@ -83,10 +88,11 @@ pub fn Recording(props: &Props) -> Html {
         }
         html! {
             <div class="step done">
-                <code class="prompt">{ &step.line }</code>{ output(&printed) }
+                { step_row(&step.line) }{ output(&printed) }
             </div>
         }
     };
+    let uses = if props.is_level { LEVEL_USES } else { USES.len() };
     let choice = |(id, name, about, action): Use| {
         let lines = lines.clone();
         let onclick = props.on_action.reform(move |_| action(lines.clone()));
@@ -119,7 +125,7 @@ pub fn Recording(props: &Props) -> Html {
             }
             { props.message.clone() }
             <h3>{ "Keep this as" }</h3>
-            <div class="uses">{ for USES.map(choice) }</div>
+            <div class="uses">{ for USES.into_iter().take(uses).map(choice) }</div>
         </section>
     }
 }

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use hashslot_core::lab::authoring::{Draft, NEW_LESSON};
+use hashslot_lesson::checks::samples::NEW_LEVEL;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::HtmlInputElement;
@@ -34,6 +35,11 @@ pub fn StartPage(props: &Props) -> Html {
     let on_new = {
         let (client, end) = (client.clone(), NEW_LESSON.len());
         move |_: MouseEvent| create(Draft::new("", NEW_LESSON), Some(end..end), &client)
+    };
+    let on_level = {
+        // The caret stands where the tour goes: above the challenge.
+        let (client, caret) = (client.clone(), NEW_LEVEL.find("\n\n```"));
+        Callback::from(move |()| create(Draft::new("", NEW_LEVEL), caret.map(|at| at..at), &client))
     };
     let on_sandbox = storage::sandbox().map(|source| {
         let (client, open) =
@@ -67,10 +73,13 @@ pub fn StartPage(props: &Props) -> Html {
             <ul class="ways">
                 <li>
                     <h3>{ "From nothing" }</h3>
-                    <p>{ "Begin with an empty page and a cluster of six nodes." }</p>
-                    <button id="new-lesson" class="primary" type="button" onclick={on_new}>
-                        { "New lesson" }
-                    </button>
+                    <p>{ "Begin with an empty lesson, or with a small level that has stars." }</p>
+                    <div>
+                        <button id="new-lesson" class="primary" type="button" onclick={on_new}>
+                            { "New lesson" }
+                        </button>
+                        { " " }{ button("new-level", "New level", on_level) }
+                    </div>
                 </li>
                 <li>
                     <h3>{ "From another lesson" }</h3>

@@ -5,9 +5,9 @@ use hashslot_base::SimDuration;
 use hashslot_lesson::format::{Block, Finding, Flaw, Lesson, Tool, is_free_step, reply_in};
 use hashslot_lesson::goal::validation as goal_validation;
 use hashslot_lesson::perform;
-use hashslot_sim::Session;
 use hashslot_sim::condition::{Condition, Opinion};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
+use hashslot_sim::{Session, World};
 
 use super::place::Place;
 use super::runs::Runs;
@@ -32,7 +32,7 @@ struct Candidate {
 
 /// The last step of a solution, and its reply.
 #[derive(Clone)]
-struct Answer {
+pub struct Answer {
     step: Step,
     reply: Vec<String>,
 }
@@ -89,10 +89,7 @@ fn play(session: &mut Session, lines: &[Line]) -> (Vec<Step>, Option<Answer>) {
             redirected_to = redirect_target(&printed, session).or(redirected_to);
             *client = redirected_to.map_or(ClientName::Cli, ClientName::Node);
         }
-        let reply = output::written(&reply_in(&printed), session.world());
-        let has_answer = matches!(&step, Step::Command { ids, .. } if ids.is_empty())
-            && (1..=REPLY_LINES_MAX).contains(&reply.len());
-        answer = has_answer.then(|| Answer { step: step.clone(), reply });
+        answer = Answer::of(&step, &printed, session.world());
         steps.push(step);
     }
     (steps, answer)
@@ -108,6 +105,19 @@ fn redirect_target(printed: &[String], session: &Session) -> Option<Port> {
 }
 
 impl Answer {
+    /// `None` unless `step` is a command without node ids, and its reply is short.
+    pub fn of(step: &Step, printed: &[String], world: &World) -> Option<Answer> {
+        let reply = output::written(&reply_in(printed), world);
+        let has_answer = matches!(step, Step::Command { ids, .. } if ids.is_empty())
+            && (1..=REPLY_LINES_MAX).contains(&reply.len());
+        has_answer.then(|| Answer { step: step.clone(), reply })
+    }
+
+    /// The `when:` line that requires this reply.
+    pub fn condition(&self) -> String {
+        format!("when: {} answers {}", self.command(), self.reply.join("\n    "))
+    }
+
     /// The command, without its prompt.
     fn command(&self) -> String {
         self.step
@@ -149,13 +159,7 @@ impl Candidate {
         let mut rows = vec![self.task(), format!("tools: {}", tools.join(", "))];
         rows.push(format!("limit: {}", counted.len() + 1));
         rows.extend(self.state.map(|condition| format!("when: {condition}")));
-        if let Some(answer) = &self.answer {
-            rows.push(format!(
-                "when: {} answers {}",
-                answer.command(),
-                answer.reply.join("\n    ")
-            ));
-        }
+        rows.extend(self.answer.as_ref().map(Answer::condition));
         rows.extend(self.solution.iter().map(|step| keyed("solution", step)));
         fenced("goal", rows)
     }

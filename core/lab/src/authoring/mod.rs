@@ -10,6 +10,7 @@ mod counter_runs;
 mod draft;
 mod goal;
 mod incident;
+mod level_preview;
 mod output;
 mod place;
 mod prediction;
@@ -18,6 +19,7 @@ mod repairs;
 mod requests;
 mod runs;
 mod sandbox;
+mod task;
 
 use std::ops::Range;
 
@@ -69,6 +71,8 @@ pub enum Action {
     Incident(Vec<String>),
     /// Rewrites all expected output that differs from the run.
     UpdateOutput,
+    /// Adds a level's task, which offers these steps and has them as its solution.
+    Task(Vec<String>),
 }
 
 /// The result of an [`Action`].
@@ -117,7 +121,7 @@ pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
         Action::Prediction(_) | Action::PredictStep | Action::Goal(_) | Action::Incident(_)
             if parse(text).is_ok_and(|lesson| lesson.is_level()) =>
         {
-            Err("a level has only tasks, steps and quizzes: add a quiz instead".to_owned())
+            Err("A level has only tasks, steps and quizzes. Add one of these instead.".to_owned())
         }
         Action::Steps(steps) => {
             let block = Runs::after(place.before)?.lab_block(&parse_lines(steps)?);
@@ -127,6 +131,7 @@ pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
         Action::PredictStep => prediction::of_written_step(text, line),
         Action::Quiz => Ok(place.insert(&fenced("quiz", [QUESTION, QUIZ_OPTIONS]), Some(QUESTION))),
         Action::Goal(steps) => goal::of_recording(&place, &parse_lines(steps)?),
+        Action::Task(steps) => task::of_recording(&place, &parse_lines(steps)?),
         Action::Incident(steps) => incident::of_recording(&place, &parse_lines(steps)?),
         Action::UpdateOutput => {
             let player = Player::test(parse(text)?.into());

@@ -1,7 +1,7 @@
 //! The requests of the editor to a lab.
 
 use hashslot_lesson::format::{Block, Lesson};
-use hashslot_lesson::{LESSON, Observation, Refusal, RunnerRequest};
+use hashslot_lesson::{LESSON, Observation, Player, Refusal, RunnerRequest};
 use hashslot_message::Message;
 use hashslot_sim::session::Entry;
 use serde::{Deserialize, Serialize};
@@ -25,8 +25,8 @@ const TOO_EARLY: &str = "You have gone back to a time before the recording. Choo
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum AuthorRequest {
-    /// Opens a text and plays it up to `line` with the right answers. A question at `line` stays
-    /// unanswered.
+    /// Opens a text and plays it up to `line` with the right answers. A question or task at
+    /// `line` stays open. In a challenge, the way at `line` is played.
     Preview { text: String, line: usize },
     /// Plays the lesson `text` up to the insertion point at `line`, and starts recording steps.
     Record { text: String, line: usize },
@@ -47,11 +47,7 @@ impl Lab {
                 if Lesson::parse(FILE, &text).is_ok_and(|lesson| lesson.incident().is_some()) {
                     return Err(untranslated(runs::IN_INCIDENT));
                 }
-                runs::lesson_before(before).map_err(untranslated)?;
-                let opened = self.preview(before, usize::MAX)?;
-                self.workspace.as_mut().ok_or_else(nothing_open)?.queries =
-                    Some(Queries::default());
-                Ok(opened)
+                self.record_after(before)
             }
             AuthorRequest::Recorded => self.workspace.as_ref().ok_or_else(nothing_open)?.recorded(),
             AuthorRequest::Wait => self.wait_for_effect(),
@@ -64,16 +60,25 @@ impl Lab {
         let (ResponseKind::Opened { .. }, Some(workspace)) = (&opened, &mut self.workspace) else {
             return Ok(opened);
         };
-        while let Some((request, observation)) = workspace.next_input(line) {
-            workspace.player.seek_present();
-            workspace.player.answer(observation)?;
-            workspace.player.play_to_pause();
-            workspace.actions.record(PlayRequest::Lesson(request), None);
-        }
-        workspace.catch_up();
-        workspace.previous = None;
+        workspace.play_to_line(line)?;
         let note = workspace.note.take();
         Ok(workspace.opened(&self.viewpoint, note))
+    }
+
+    /// Starts a recording at the end of `text`. A level is opened as the lesson of its solutions,
+    /// so that no task restricts the author.
+    fn record_after(&mut self, text: &str) -> LabResult {
+        let lesson = runs::lesson_before(text).map_err(untranslated)?;
+        let lesson = Lesson { file: FILE.to_owned(), ..lesson };
+        let player =
+            Player::try_new(lesson.into()).ok_or_else(|| untranslated(runs::NO_CLUSTER))?;
+        let opened = LabSource::Text { file: FILE.to_owned(), source: text.to_owned() };
+        let at = player.session().now();
+        let mut workspace = Workspace::new(opened, player, at, None);
+        workspace.player.play_to_pause();
+        workspace.play_to_line(usize::MAX)?;
+        workspace.queries = Some(Queries::default());
+        Ok(self.set_workspace(workspace, None))
     }
 
     fn wait_for_effect(&mut self) -> LabResult {
@@ -115,6 +120,21 @@ impl Lab {
 }
 
 impl Workspace {
+    fn play_to_line(&mut self, line: usize) -> Result<(), Refusal> {
+        if self.player.lesson().is_level() {
+            self.preview_level(line);
+        }
+        while let Some((request, observation)) = self.next_input(line) {
+            self.player.seek_present();
+            self.player.answer(observation)?;
+            self.player.play_to_pause();
+            self.actions.record(PlayRequest::Lesson(request), None);
+        }
+        self.catch_up();
+        self.previous = None;
+        Ok(())
+    }
+
     /// Returns the next input of a learner who knows all answers; `None` if `line` is reached.
     fn next_input(&self, line: usize) -> Option<(LessonRequest, Observation)> {
         let (blocks, index) = (&self.player.lesson().blocks, self.player.block());

@@ -14,15 +14,19 @@ const OTHER_SEEDS: u64 = 2;
 #[derive(Clone)]
 pub struct Runs(Vec<Session>);
 
-/// Parses `text`, the part of a lesson's source before the insertion point.
+/// Parses `text`, the part of a lesson's source before the insertion point. Its tasks become the
+/// steps of their solutions.
 pub fn lesson_before(text: &str) -> Result<Lesson, String> {
     let lesson = parse(text)?;
     match lesson.incident() {
         Some(_) => Err(IN_INCIDENT.to_owned()),
-        None => Ok(lesson),
+        None if lesson.challenge().is_some() => Err(AFTER_CHALLENGE.to_owned()),
+        None => Ok(lesson.solved()),
     }
 }
 
+const AFTER_CHALLENGE: &str = "A level ends with its challenge. Put the cursor above it.";
+pub const NO_CLUSTER: &str = "The cluster of this lesson does not form.";
 pub const IN_INCIDENT: &str =
     "An incident has no other blocks. Write further steps as \"fault:\" or \"solution:\" lines.";
 
@@ -40,7 +44,7 @@ pub fn lines_of(lesson: &Lesson) -> Vec<Line> {
 pub fn start(lesson: &Lesson, offset: u64) -> Result<Session, String> {
     let mut setup = setup_of(&lesson.front);
     setup.seed = setup.seed.wrapping_add(offset);
-    Session::try_new(setup).ok_or_else(|| "The cluster of this lesson does not form.".to_owned())
+    Session::try_new(setup).ok_or_else(|| NO_CLUSTER.to_owned())
 }
 
 /// Whether a step was rejected, so that it did nothing.

@@ -8,6 +8,7 @@ use hashslot_core::lab::authoring::{self, Action, AuthorRequest, Draft, Edit, NE
 use hashslot_core::lab::sandbox::{Sandbox, Shape};
 use hashslot_core::lab::{BuiltinLesson, Lab, Request, RequestKind, ResponseKind};
 use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
+use hashslot_lesson::checks::samples::{NEW_LEVEL, TASK};
 
 const END: usize = usize::MAX;
 
@@ -372,7 +373,7 @@ fn a_step_of_a_level_does_not_become_a_prediction() {
     let level = BuiltinLesson::find("one-server-is-too-small").unwrap().source;
     let line = level.lines().position(|line| line.starts_with("7000> ")).unwrap() + 1;
     let refusal = authoring::edit(level, line, &Action::PredictStep).err().unwrap();
-    assert!(refusal.contains("add a quiz instead"), "{refusal}");
+    assert!(refusal.contains("A level has only tasks"), "{refusal}");
 }
 
 #[test]
@@ -398,4 +399,62 @@ fn slow_a_prediction_made_in_a_shipped_lesson_leaves_it_without_mistakes() {
     }
     println!("{made} predictions; refused: {refused:#?}");
     assert!(refused.len() * 10 < made);
+}
+
+/// The new level without its challenge.
+fn tour() -> &'static str {
+    NEW_LEVEL.split("```").next().unwrap()
+}
+
+fn level_at(text: &str, part: &str) -> hashslot_core::lab::level::LevelState {
+    let preview = AuthorRequest::Preview { text: text.to_owned(), line: line_of(text, part) };
+    match ask(&mut Lab::new(), RequestKind::Author(preview)) {
+        ResponseKind::Opened { shown, .. } => shown.level.unwrap(),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[test]
+fn each_recorded_task_begins_where_the_last_one_ended() {
+    let text = add(tour(), &["$ kill 7001", "wait"], Action::Task);
+    assert_has(&text, &[TASK, "tools: stop\nwhen: stopped masters >= 1\nsolution: stop 7001"]);
+    let text = add(&text, &["7000> GET hello"], Action::Steps);
+    assert_has(&text, &["CLUSTERDOWN"]);
+    let text = add(&text, &["$ restart 7001", "wait", "7000> SET hello 1"], Action::Task);
+    assert_has(&text, &["tools: start\ncommand: SET hello 1", "when: SET hello 1 answers OK"]);
+    let text = add(&text, &["$ crash 7002"], Action::Task);
+    assert_has(&text, &["button: crash 7002\n  crash 7002"]);
+    assert_holds_for_other_seeds(&text);
+
+    let done = ["tools: stop", "tools: start", "button:"].map(|part| level_at(&text, part).actions);
+    assert_eq!(done, [0, 1, 3], "the preview solves the tasks above the caret");
+}
+
+#[test]
+fn a_recording_that_is_no_task_says_why() {
+    let why = |text: &str, lines: &[&str]| {
+        let lines = lines.iter().map(ToString::to_string).collect();
+        authoring::edit(text, END, &Action::Task(lines)).unwrap_err()
+    };
+    assert_has(&why(tour(), &["$ run 1s"]), &["Do something first"]);
+    assert_has(&why(tour(), &["$ kill 7001", "$ restart 7001"]), &["not a task yet"]);
+    assert_has(&why(NEW_LEVEL, &["$ kill 7001"]), &["Put the cursor above it"]);
+    let lesson = add(NEW_LESSON, &["$ kill 7001"], Action::Goal);
+    assert_has(&why(&lesson, &["$ kill 7001"]), &["Keep this as a goal"]);
+}
+
+#[test]
+fn the_preview_of_a_challenge_plays_the_way_at_the_caret() {
+    let stars = |part| level_at(NEW_LEVEL, part).challenge.unwrap().result.map(|score| score.stars);
+    let parts = ["Tonight", "add replica 7001", "wrong:", "More masters do not"];
+    assert_eq!(parts.map(stars), [None, Some(3), Some(0), Some(3)]);
+}
+
+#[test]
+fn the_level_of_the_guide_passes_its_test() {
+    let guide = fs::read_to_string(hashslot_core_tests::root().join("docs/write-a-level.md"));
+    let guide = guide.unwrap();
+    let blocks = guide.split("````").filter_map(|part| part.strip_prefix("text"));
+    let level = passed(format!("{}{}", tour(), String::from_iter(blocks)));
+    assert_eq!(Lesson::parse("", &level).unwrap().tasks().count(), 2);
 }
