@@ -2,9 +2,10 @@
 
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{BUILTIN_LEVELS, Player, RequestKind, ViewState};
-use hashslot_core::lesson::{Block, Colour, Lesson, RunnerRequest, render_all};
+use hashslot_core::lesson::{Colour, Lesson, Observation, RunnerRequest, Task, render_all};
 use hashslot_core::sim::step::Step;
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lesson::format::Move;
 
 const UNDO: RequestKind = RequestKind::Level(LevelRequest::Undo);
 
@@ -29,137 +30,105 @@ fn act(lab: &mut TestLab, line: &str) -> ViewState {
     lab.shown(RequestKind::CatchUp)
 }
 
-fn reshard(source: u16, target: u16, count: u16) -> String {
-    format!(
-        "redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id {source}> --cluster-to \
-         <id {target}> --cluster-slots {count} --cluster-yes"
-    )
-}
-
-fn add(node: u16, master: Option<u16>) -> String {
-    let role = master.map(|master| format!(" --cluster-slave --cluster-master-id <id {master}>"));
-    format!(
-        "$ add node {node}; redis-cli --cluster add-node 127.0.0.1:{node} 127.0.0.1:7000{}",
-        role.unwrap_or_default()
-    )
-}
-
-fn place(node: u16, machine: &str) -> String {
-    format!("$ kill {node}; $ place {node} on {machine}; $ restart {node}")
-}
-
-#[test]
-fn a_level_with_a_choice_is_won_in_a_second_way() {
-    let balance = "redis-cli --cluster rebalance 127.0.0.1:7000 --cluster-use-empty-masters";
-    let two = format!("{}; {}", add(7001, None), add(7002, None));
-    let (first, second) = (reshard(7000, 7002, 10_000), reshard(7002, 7001, 5_000));
-    let replicas = [(7003, 7002), (7004, 7000), (7005, 7001)].map(|(new, of)| add(new, Some(of)));
-    let hot = [7004, 7005, 7006].map(|new| add(new, Some(7000))).join("; ");
-    let from_replicas = "$ workload 200/s keys 100 hot 80% from replicas";
-    let places = [place(7003, "m3"), place(7004, "m1"), place(7005, "m2")].join("; ");
-    let ways = [
-        ("one-server-is-too-small", format!("{two}; {first}; {second}; > SET user:alice x")),
-        ("where-is-my-key", "> SET a 1; > SET b 1; > SET c 1".to_owned()),
-        (
-            "you-are-the-client",
-            "7002> GET user:ann; 7001> CLUSTER SLOTS; > GET cart:ann; > GET order:2; \
-             > GET cart:bob; > GET user:bob; 7000> GET cart:ann; 7001> GET cart:ann"
-                .to_owned(),
-        ),
-        (
-            "two-keys-at-once",
-            "7000> MGET a b; > SET cart:{ann} x; > SET ann Oslo; > MGET cart:{ann} ann; > MSET a 1"
-                .to_owned(),
-        ),
-        (
-            "a-server-dies",
-            format!("$ kill 7000; $ restart 7000; {}; $ kill 7001", replicas.join("; ")),
-        ),
-        (
-            "why-three-masters",
-            format!(
-                "$ kill 7000; $ restart 7000; {}; {}; {}; $ kill 7004",
-                add(7004, None),
-                add(7005, Some(7004)),
-                reshard(7000, 7004, 1)
-            ),
-        ),
-        ("the-hot-key", format!("{}; {balance}; {hot}; {from_replicas}", add(7003, None))),
-        (
-            "three-machines",
-            format!("{places}; $ crash machine m2; $ restore machine m2; 7001> CLUSTER FAILOVER"),
-        ),
-    ];
-    for (level, way) in ways {
-        let mut lab = TestLab::at(level);
-        let last = way.split("; ").map(|line| act(&mut lab, line)).last().unwrap();
-        assert_eq!(last.lesson.ask, RunnerRequest::Done, "{level}: {:?}", last.level);
+/// Plays on to the next task, with any guess.
+fn reach_task(player: &mut Player) -> Task {
+    loop {
+        let observation = match player.next() {
+            RunnerRequest::Quiz { .. } => Observation::ChosenAll(vec![0]),
+            _ => Observation::Seen,
+        };
+        if let Some(task) = player.task() {
+            return task.clone();
+        }
+        player.answer(observation).unwrap();
     }
 }
 
-/// Before each task, every step of the level that the task allows is tried, and undone.
+/// Plays moves in the tour of the level with this number.
+fn after(number: usize, moves: &str) -> Player {
+    let mut player = Player::new(levels().nth(number - 1).unwrap().into());
+    for line in moves.split("; ") {
+        reach_task(&mut player);
+        let played = player.play_move(&Move::parse(line).unwrap());
+        played.unwrap_or_else(|why| panic!("level {number}: {line}: {why}"));
+    }
+    player
+}
+
+#[test]
+fn a_tour_with_a_choice_is_finished_in_a_second_way() {
+    for (number, way) in [
+        (1, "> SET user:alice x; add master; move slots 7000 7001 6500; > SET user:alice x"),
+        (2, "> SET a 1; > SET b 1; > SET c 1; 7002> cluster keyslot order:45"),
+        (4, "ask 7002; 7001> CLUSTER SLOTS; 7000> GET cart:ann; 7001> GET cart:ann"),
+        (5, "7000> MGET a b; > SET cart:{ann} book; > SET ann Oslo; > MGET cart:{ann} ann"),
+        (
+            6,
+            "stop 7000; start 7000; add replica 7001; stop 7001; start 7001; \
+             7001> CLUSTER FAILOVER",
+        ),
+        (7, "stop 7000; start 7000; add master; balance; add replica 7000; stop 7001"),
+        (
+            10,
+            "press Mark the slot; move key 7000 {ann}:name; move key 7000 {ann}:cart; ask 7000; \
+             7001> ASKING; 7001> GET {ann}:cart; hand over 7000",
+        ),
+        (
+            12,
+            "place 7003 m3; place 7004 m1; place 7005 m2; power off m2; power on m2; \
+             fail over 7001",
+        ),
+    ] {
+        let task = reach_task(&mut after(number, way));
+        assert!(task.challenge.is_some(), "level {number}: {}", task.text.plain_text());
+    }
+}
+
+#[test]
+fn an_address_that_overwrites_the_cart_does_not_pass() {
+    let way = "press Read both; press Name for the cart | cart:{ann}; \
+               press Name for the address | cart:{ann}";
+    assert_eq!(after(5, way).task_note(), Some(0));
+}
+
+/// Before each task of a tour, its offers and a wait are tried, and undone.
 #[test]
 fn undo_restores_the_run_after_any_wrong_action() {
+    let request = |steps: &[Step]| {
+        RequestKind::Level(LevelRequest::Act(steps.iter().map(Step::to_string).collect()))
+    };
     for (builtin, level) in BUILTIN_LEVELS.iter().zip(levels()) {
-        let mut lab = TestLab::at(builtin.id);
-        let is_cheap = |step: &Step| !step.to_string().contains("--cluster re");
-        let faults =
-            ["$ kill 7000", "$ kill 7003", "$ run 20s"].map(|line| Step::parse(line).unwrap());
-        let solutions = level.tasks().flat_map(|task| &task.solution).map(|line| line.step.clone());
-        let wrong: Vec<Step> = solutions.filter(is_cheap).chain(faults).collect();
-        for task in level.tasks() {
+        let (mut lab, mut twin) = (TestLab::at(builtin.id), Player::new(level.into()));
+        while let task @ Task { challenge: None, .. } = reach_task(&mut twin) {
             if matches!(lab.show().lesson.ask, RunnerRequest::Quiz { .. }) {
                 lab.shown(RequestKind::ChooseAll { options: vec![0] });
             }
             let (before, digest) = (lab.show(), lab.digest());
-            for step in wrong.iter().filter(|step| task.allows(step)) {
-                lab.request(RequestKind::Do { line: step.to_string() });
-                if lab.show().level.unwrap().actions > before.level.as_ref().unwrap().actions {
-                    lab.shown(UNDO);
-                }
+            let is_cheap = |steps: &Vec<Step>| !steps[0].to_string().contains("--cluster re");
+            let offered = twin.offers().into_iter().map(|offer| offer.steps).filter(is_cheap);
+            for steps in offered.chain([vec![Step::parse("$ run 20s").unwrap()]]) {
+                lab.shown(request(&steps));
+                lab.shown(UNDO);
                 assert_eq!((lab.digest(), &lab.show().lesson), (digest.clone(), &before.lesson));
             }
-            for written in &task.solution {
-                if lab.show().lesson.block == before.lesson.block {
-                    act(&mut lab, &written.step.to_string());
+            for written in &task.moves {
+                if twin.block() == before.lesson.block {
+                    lab.shown(request(&twin.steps_of(&written.what).unwrap()));
+                    lab.shown(RequestKind::CatchUp);
+                    twin.play_move(&written.what).unwrap();
                 }
             }
+            assert_ne!(twin.block(), before.lesson.block, "{}", builtin.id);
         }
-        assert_eq!(lab.show().lesson.ask, RunnerRequest::Done, "{}", builtin.id);
+        assert_eq!(lab.show().lesson.block, twin.block(), "{}", builtin.id);
     }
-}
-
-#[test]
-fn the_levels_have_few_words() {
-    let count = |text: String| text.split_whitespace().count();
-    let words = |block: &Block| match block {
-        Block::Prose(prose) => count(prose.text.plain_text()),
-        Block::Quiz(quiz) => {
-            let options = quiz.options.iter().map(|option| count(option.text.plain_text()));
-            count(quiz.question.plain_text()) + options.sum::<usize>()
-        }
-        Block::Task(task) => {
-            let labels = task.controls.iter().map(|control| count(control.label.clone()));
-            let notes = task.notes.iter().map(|(_, note)| count(note.plain_text()));
-            count(task.text.plain_text()) + labels.chain(notes).sum::<usize>()
-        }
-        _ => 0,
-    };
-    let mut all = 0;
-    for level in levels() {
-        let first =
-            level.blocks.iter().position(|block| matches!(block, Block::Task(_) | Block::Quiz(_)));
-        let before: usize = level.blocks[..first.unwrap()].iter().map(words).sum();
-        assert!(before <= 37, "{}: {before} words before the first item", level.file);
-        all += level.blocks.iter().map(words).sum::<usize>();
-    }
-    println!("{all} words");
-    assert!(all <= 1_500, "{all} words");
 }
 
 #[test]
 fn a_task_is_ticked_when_the_stage_has_shown_its_action() {
-    let mut lab = TestLab::at("a-server-dies");
+    // A level without customers, which plays from event to event.
+    let mut lab = TestLab::new();
+    lab.open("level.md", include_str!("../../../released/27465941/levels/06-a-server-dies.md"));
     assert_eq!(lab.hint(RequestKind::Do { line: "$ kill 7000".into() }), "guess first");
     let task = lab.shown(RequestKind::ChooseAll { options: vec![1] }).level.unwrap().block;
     assert!(lab.hint(RequestKind::Do { line: "> FLUSHALL".into() }).contains("does not need"));
@@ -178,12 +147,15 @@ fn a_task_is_ticked_when_the_stage_has_shown_its_action() {
     assert_eq!((opened.note, opened.shown.level), (None, undone.level));
 }
 
-fn level_with(blocks: &str) -> String {
-    let source = format!(
+fn source_with(blocks: &str) -> String {
+    format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\nmisconception: M\n\
          cluster: {{ masters: 3, node-timeout: 1s }}\n---\n\n```level-task\nDo it.\n{blocks}\n```\n"
-    );
-    match Lesson::parse("t.md", &source) {
+    )
+}
+
+fn level_with(blocks: &str) -> String {
+    match Lesson::parse("t.md", &source_with(blocks)) {
         Ok(level) => mistakes(&level, 0),
         Err(found) => render_all(&found, Colour::Plain),
     }
@@ -217,7 +189,8 @@ fn the_text_of_a_field_stays_one_argument() {
 
 #[test]
 fn a_hash_tag_may_be_typed_with_its_braces() {
-    let level = levels().nth(4).unwrap();
+    let task = "field: Tag\n  > SET {___}:1 paid\nwhen: SET answers OK\nsolution: press Tag | a";
+    let level = Lesson::parse("t.md", &source_with(task)).unwrap();
     let field = &level.tasks().last().unwrap().controls[0];
     assert_eq!(field.steps_with("{shop}"), field.steps_with("shop"));
 }
