@@ -10,8 +10,8 @@ pub const MARKDOWN: &str = "text.html.markdown";
 pub fn grammar() -> Value {
     let verbs: Vec<String> = VERBS.iter().map(|verb| verb.name.replace('.', "\\.")).collect();
     let verbs = verbs.join("|");
-    let keys = "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep|cause|not|\
-         button|field|command|note|setup|pace|after|day|choice|star|also|wrong";
+    let keys = "ask|never|counter|tools|faults|limit|when|hint|solution|fault|every|gone|keep|\
+         cause|not|button|field|command|note|setup|pace|after|day|choice|star|also|wrong";
     json!({
         "name": "Live blocks of hashslot",
         "scopeName": SCOPE,

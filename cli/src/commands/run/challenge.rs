@@ -21,7 +21,7 @@ impl Play {
         let text = Prose(task.text.clone());
         self.screen.show(&Item::Challenge { line: task.line, task: text, stars })?;
         if self.learner.is_interactive() {
-            self.request(ChallengeRequest::Begin)?;
+            self.submit(ChallengeRequest::Begin)?;
             self.show_choices(challenge)?;
             self.screen.say(HELP)?;
             self.take_tries(task)?;
@@ -33,10 +33,10 @@ impl Play {
             }
             self.show_way(task, ("solution", ""), &task.moves)?;
         }
-        self.request(ChallengeRequest::Skip)
+        self.submit(ChallengeRequest::Skip)
     }
 
-    fn request(&mut self, request: ChallengeRequest) -> Result<(), Failure> {
+    fn submit(&mut self, request: ChallengeRequest) -> Result<(), Failure> {
         self.player.request(request).map_err(|why| Failure::new(why.to_string()))
     }
 
@@ -55,11 +55,12 @@ impl Play {
         let mut hints = task.hints.iter();
         loop {
             self.screen.prompt("Your move:")?;
+            let is_asked = self.player.session().world().is_asked_by_redis_cli();
             match self.read_input()? {
                 UserInput::Enter => return self.show_way(task, ("solution", ""), &task.moves),
                 UserInput::Text(text) if text == "skip" => return Ok(()),
-                UserInput::Text(text) if text == "done" => {
-                    self.request(ChallengeRequest::Finish)?
+                UserInput::Text(text) if text == "done" && !is_asked => {
+                    self.submit(ChallengeRequest::Finish)?
                 }
                 UserInput::Text(text) => self.do_in_task(&text, &mut hints)?,
                 UserInput::Numbers(_) => self.screen.say(HELP)?,
@@ -69,7 +70,7 @@ impl Play {
                 if usize::from(score.stars) == Challenge::STARS || !self.wants_retry()? {
                     return Ok(());
                 }
-                self.request(ChallengeRequest::Retry)?;
+                self.submit(ChallengeRequest::Retry)?;
                 let plan = self.player.challenge().into_iter().flat_map(|state| state.plan);
                 let lines = plan.map(|what| format!("kept: {what}")).collect();
                 self.screen.show(&Item::Printed { lines })?;

@@ -8,6 +8,10 @@ use hashslot_lesson::format::{Markdown, Move, Task};
 use super::item::{Item, Prose};
 use super::learner::UserInput;
 use super::play::Play;
+use crate::typed;
+
+/// The lines of a gesture's output that are shown. A reshard has lines and events for each slot.
+const GESTURE_LINES_MAX: usize = 40;
 
 impl Play {
     /// Shows the task, and runs the steps that the user types. Returns when the current block is
@@ -57,7 +61,10 @@ impl Play {
             _ => {
                 match Move::parse(text) {
                     Ok(what) => self.do_move(&what)?,
-                    Err(_) => self.do_line(text)?,
+                    Err(_) if typed::parse(text, self.player.session().world()).is_ok() => {
+                        self.do_line(text)?
+                    }
+                    Err(error) => return Ok(self.screen.say(&error.to_string())?),
                 }
                 let Some((task, note)) = self.player.task().zip(self.player.task_note()) else {
                     return Ok(());
@@ -70,9 +77,13 @@ impl Play {
 
     fn do_move(&mut self, what: &Move) -> Result<(), Failure> {
         let from = self.player.session().position();
-        let lines =
+        let mut lines =
             self.player.play_move(what).unwrap_or_else(|why| vec![format!("(refused) {why}")]);
-        self.show_events(from)?;
+        if matches!(what, Move::Gesture(_)) && lines.len() > GESTURE_LINES_MAX {
+            lines.splice(..lines.len() - GESTURE_LINES_MAX, ["...".to_owned()]);
+        } else {
+            self.show_events(from)?;
+        }
         Ok(self.screen.show(&Item::Printed { lines })?)
     }
 

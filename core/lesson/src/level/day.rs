@@ -1,9 +1,9 @@
 //! Runs the hidden steps of a challenge: its set-up, its events and its day.
 
 use hashslot_base::SimDuration;
-use hashslot_sim::Session;
-use hashslot_sim::shop::ShopStep;
+use hashslot_sim::shop::{Shop, ShopStep};
 use hashslot_sim::step::{Line, Step};
+use hashslot_sim::{EventKind, Session};
 use hashslot_store::Reply;
 
 use super::REST_MIN;
@@ -37,19 +37,30 @@ pub(crate) fn run_hidden<'a>(
     steps.into_iter().filter_map(run).collect()
 }
 
-/// Closes the shop, at its planned time if it has one, and lets the last customers finish.
+/// Closes the shop, at its limit if it has one, and lets the last customers finish.
 pub(crate) fn close_shop(session: &mut Session) {
-    let Some((_, shop)) = session.world().shop() else { return };
-    if let Some(end) = shop.closes_at().filter(|&end| end > session.now()) {
-        session.run_for(end.since(session.now()).min(CLOSING_MAX) + REST_MIN);
+    if has_limit(session) {
+        run_while(session, Shop::is_open);
     }
     if session.world().shop().is_some_and(|(_, shop)| shop.is_open()) {
         session.apply(&Step::Shop(ShopStep::Close));
     }
+    run_while(session, |shop| !shop.is_idle());
+}
+
+/// Whether the shop was last opened for a time, or for a number of customers.
+fn has_limit(session: &Session) -> bool {
+    let openings = session.trace().from(0).filter_map(|event| {
+        let EventKind::Step(step) = &event.kind else { return None };
+        let Step::Shop(ShopStep::Open { limit, .. }) = &**step else { return None };
+        Some(limit.is_some())
+    });
+    openings.last().unwrap_or(false)
+}
+
+fn run_while(session: &mut Session, holds: fn(&Shop) -> bool) {
     let deadline = session.now() + CLOSING_MAX;
-    while session.now() < deadline
-        && session.world().shop().is_some_and(|(_, shop)| !shop.is_idle())
-    {
+    while session.now() < deadline && session.world().shop().is_some_and(|(_, shop)| holds(shop)) {
         session.run_for(REST_MIN);
     }
 }

@@ -3,15 +3,18 @@
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot_base::{NodeId, Slot};
+use hashslot_base::{NodeId, SimDuration, Slot};
 use hashslot_node::Node;
 use hashslot_sim::World;
 use hashslot_sim::actor::Process;
 use hashslot_sim::step::{Name, Port};
 use hashslot_view::is_stranger;
 
-use super::REST_MIN;
 use crate::format::SlotRole;
+
+/// The time allowed for a node to exit on SIGTERM. A master first waits for its replicas' offsets.
+pub(super) const SHUTDOWN_WAIT: SimDuration = SimDuration::from_millis(500);
+const MANAGE: &str = "$ redis-cli --cluster";
 
 #[derive(Clone, Copy)]
 pub(super) struct Operator<'a>(pub &'a World);
@@ -134,8 +137,6 @@ impl<'a> Operator<'a> {
             return vec![place];
         }
         let (stop, start) = (format!("$ terminate {node}"), format!("$ restart {node}"));
-        vec![stop, format!("$ run {REST_MIN}"), place, start]
+        vec![stop, format!("$ run {SHUTDOWN_WAIT}"), place, start]
     }
 }
-
-const MANAGE: &str = "$ redis-cli --cluster";

@@ -6,8 +6,8 @@ use hashslot_node::spec_of;
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_store::Flags;
 
-use super::operator::Operator;
-use super::{Action, ActionKind, Board, REST_MIN};
+use super::operator::{Operator, SHUTDOWN_WAIT};
+use super::{Action, ActionKind, Board};
 use crate::format::{Gesture, is_free_step};
 use crate::{Refusal, refusal};
 
@@ -40,7 +40,7 @@ impl Board<'_> {
         let Some(challenge) = &self.task.challenge else { return Ok(()) };
         match step {
             _ if self.task.controls.iter().any(|control| control.steps.contains(step)) => Ok(()),
-            _ if step.time_max() > challenge.pace.unwrap_or(REST_MIN).max(REST_MIN) => {
+            _ if step.time_max() > challenge.pace.unwrap_or(SHUTDOWN_WAIT).max(SHUTDOWN_WAIT) => {
                 Err(refusal!("in a level, time passes after each of your actions"))
             }
             Step::Machine(MachineStep::Place { machine, .. })

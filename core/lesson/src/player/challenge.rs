@@ -8,7 +8,7 @@ use crate::level::{
     Action, ActionKind, ChallengeRequest, ChallengeState, Score, StarState, close_shop, evidence,
     moves_in, run_hidden,
 };
-use crate::{Refusal, RunnerRequest, STEP_GAP, refusal};
+use crate::{Mode, Refusal, RunnerRequest, STEP_GAP, refusal};
 
 /// What outlasts a try. Undo does not change it.
 #[derive(Default)]
@@ -131,8 +131,10 @@ impl Player {
         self.actions
             .push(Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) });
         self.snapshots.clear();
-        // The records point into the trace of the tour.
-        self.done.clear();
+        if self.mode == Mode::Learn {
+            // A front end would look these records up in the new trace.
+            self.done.clear();
+        }
         self.tries.chosen = vec![0; challenge.choices.len()];
         self.check_conditions(block);
         Ok(())

@@ -16,6 +16,8 @@ use hashslot_core::lab::{
 use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::{SimDuration, Version};
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lesson::Player;
+use hashslot_lesson::level::{ActionKind, ChallengeRequest};
 
 use super::state::State;
 use super::{new_release, read};
@@ -81,13 +83,23 @@ impl Writer {
     fn level(&mut self, builtin: &BuiltinLesson) -> String {
         self.store("levels", builtin.file, builtin.source);
         let mut page = TestLab::at(builtin.id);
-        for task in Lesson::parse(builtin.file, builtin.source).unwrap().tasks() {
-            let block = pass_guess(&mut page);
-            for written in &task.solution {
-                if page.show().lesson.block == block {
-                    act(&mut page, &[&written.step.to_string()]);
+        let solved = Player::test(Lesson::parse(builtin.file, builtin.source).unwrap().into());
+        let chosen = solved.challenge().map(|state| state.chosen).unwrap_or_default();
+        let request = |request| RequestKind::Level(LevelRequest::Challenge(request));
+        for action in solved.actions() {
+            pass_guess(&mut page);
+            let lines = action.steps.iter().map(|done| done.step.to_string()).collect();
+            page.shown(match action.kind {
+                ActionKind::Begin => request(ChallengeRequest::Begin),
+                ActionKind::Day => request(ChallengeRequest::Finish),
+                ActionKind::Move | ActionKind::Look => RequestKind::Level(LevelRequest::Act(lines)),
+            });
+            if action.kind == ActionKind::Begin {
+                for (choice, &option) in chosen.iter().enumerate() {
+                    page.shown(request(ChallengeRequest::Choose { choice, option }));
                 }
             }
+            page.shown(RequestKind::CatchUp);
         }
         let done = self.link(&format!("level-{}", builtin.id), &mut page);
         assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);

@@ -60,7 +60,7 @@ pub struct Way {
 /// A `choice:` of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Decision {
-    /// The name of its placeholder, without the angle brackets.
+    /// The name of its variable, without the angle brackets.
     pub name: String,
     /// The question.
     pub question: Markdown,
@@ -73,7 +73,7 @@ pub struct Decision {
 pub struct DecisionOption {
     /// What the learner reads.
     pub label: Markdown,
-    /// What replaces the placeholder.
+    /// What replaces the variable.
     pub text: String,
 }
 
@@ -82,11 +82,11 @@ pub struct DecisionOption {
 pub struct HiddenStep {
     /// The 1-based line number.
     pub line: usize,
-    /// The step, with placeholders for choices and roles.
+    /// The step, with variables for choices and roles.
     pub text: String,
 }
 
-/// What a placeholder such as `<master of SLOT>` stands for.
+/// What a variable such as `<master of SLOT>` stands for.
 #[derive(Clone, Copy)]
 pub(crate) enum SlotRole {
     Master,
@@ -123,7 +123,7 @@ impl Challenge {
     ) -> Result<Option<Step>, TextError> {
         let mut text = hidden.text.clone();
         for (choice, &option) in self.choices.iter().zip(chosen) {
-            text = text.replace(&choice.placeholder(), &choice.options[option].text);
+            text = text.replace(&choice.variable(), &choice.options[option].text);
         }
         for (opening, role) in ROLES {
             while let Some((before, rest)) = text.split_once(opening)
@@ -140,7 +140,7 @@ impl Challenge {
 }
 
 impl Decision {
-    pub(super) fn placeholder(&self) -> String {
+    pub(super) fn variable(&self) -> String {
         format!("<{}>", self.name)
     }
 }

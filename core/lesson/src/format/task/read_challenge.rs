@@ -107,9 +107,8 @@ impl Challenge {
 
     /// Checks that the challenge on `line` is complete.
     pub(super) fn check(&self, line: usize, diagnostics: &mut Diagnostics) {
-        let is_unused = |choice: &Decision| {
-            !self.day.iter().any(|step| step.text.contains(&choice.placeholder()))
-        };
+        let is_unused =
+            |choice: &Decision| !self.day.iter().any(|step| step.text.contains(&choice.variable()));
         let is_empty = |star: &Star| star.wanted.is_empty() || star.text.nodes.is_empty();
         let counts = || self.choices.iter().map(|choice| choice.options.len());
         let combinations = counts().fold(1, usize::saturating_mul);
@@ -152,7 +151,7 @@ impl Challenge {
         let early = self.setup.iter().chain(self.after.iter().map(|(_, step)| step));
         let early = early.map(|step| (step, self.error_in(step, &[])));
         let day = self.day.iter().map(|step| {
-            let has_choice = self.choices.iter().any(|one| step.text.contains(&one.placeholder()));
+            let has_choice = self.choices.iter().any(|one| step.text.contains(&one.variable()));
             let mut numbers = 0..combinations.min(if has_choice { COMBINATIONS_MAX } else { 1 });
             (step, numbers.find_map(|number| self.error_in(step, &self.combination(number))))
         });
