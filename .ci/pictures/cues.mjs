@@ -5,23 +5,20 @@
 /** The level whose stage is shown while the wasm module loads. */
 export const FIRST_LEVEL = "one-server-is-too-small";
 
-export const HERO_LESSON = "first-five-minutes";
+/** The level of the README's animation and the course page's hero. */
+export const HERO_LEVEL = "a-server-dies";
 
 /**
- * The README's animation and the course page's hero, in the order of the lesson.
- * @type {(Cue & {caption: string})[]}
+ * The course page's hero. Each picture is the last frame of the failover that matches. The first
+ * is the only one for a reader who prefers reduced motion.
+ * @type {{stage: RegExp, caption: string}[]}
  */
 export const HERO = [
-  { says: /answer: OK/, caption: "Every key has a slot. user:1 is in a slot of 7001." },
-  { says: /asks 7000: GET user:1/, caption: "The client asks the wrong node for the key." },
-  { says: /sends the client to 7001/, caption: "7000 answers MOVED and names the right node." },
-  { says: /answer: "alice"/, caption: "The client asks 7001 and gets the value." },
-  { says: /kill 7001/, caption: "7001 stops. No other node knows this yet." },
-  { says: /marks 7001 as PFAIL/, caption: "7001 does not answer, so other nodes suspect it." },
-  { says: /marks 7001 as FAIL/, caption: "Most masters agree: 7001 has failed." },
-  { says: /7004 asks every master/, caption: "The replica 7004 asks the masters for their votes." },
-  { says: /2 so far, 2 needed/, caption: "With two of the three votes, 7004 takes over." },
-  { says: /answer: "alice"/, caption: "7004 is the new master, and it has the key." },
+  { stage: /1 of 2 votes/, caption: "A master has failed. Its replica needs one more vote." },
+  { stage: /7004 master/, caption: "The replica has taken over, and the shop sells again." },
+  { stage: /^(?!.*stopped)/, caption: "Each dot is a customer. Three masters share the orders." },
+  { stage: /does not answer/, caption: "One master stops, and its customers are turned away." },
+  { stage: /about to ask/, caption: "Some slots have no master, so the whole shop closes." },
 ];
 
 /**

@@ -27,7 +27,7 @@ function installClock(delays) {
   let nextId = -1;
   window.setTimeout = (callback, ms, ...rest) => {
     if (!delays.includes(ms)) return setTimeout(callback, ms, ...rest);
-    held.set(nextId, callback);
+    held.set(nextId, { callback, ms });
     return nextId--;
   };
   window.clearTimeout = (id) => held.delete(id) || clearTimeout(id);
@@ -45,10 +45,12 @@ function installClock(delays) {
   };
 
   window.manualClock = {
+    // Returns the shortest of the delays that it has skipped.
     tick() {
       const due = [...held.values()];
       held.clear();
-      due.forEach((callback) => callback());
+      due.forEach(({ callback }) => callback());
+      return Math.min(...due.map(({ ms }) => ms));
     },
     // A response can cause another request, so the worker must be idle several times in a row.
     async settle() {
@@ -98,13 +100,20 @@ export function newPage(browser, options) {
 }
 
 /**
+ * Installs the manual clock for the timers with these delays. Call it before the page loads.
+ * @param {Page} page
+ * @param {number[]} delays
+ */
+export const holdTimers = (page, delays) => page.addInitScript(installClock, delays);
+
+/**
  * Opens a built-in lesson. CSS animations are frozen until `seekAnimations` moves them.
  * @param {Page} page
  * @param {string} origin
  * @param {string} lesson
  */
 export async function openLesson(page, origin, lesson) {
-  await page.addInitScript(installClock, PLAYBACK_DELAYS_MS);
+  await holdTimers(page, PLAYBACK_DELAYS_MS);
   await page.goto(`${origin}/index.html#lesson=${lesson}`);
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Animation.setPlaybackRate", { playbackRate: 0 });
@@ -158,11 +167,11 @@ export function stageSvg(page) {
     const copy = stage.cloneNode(true);
     for (const element of [copy, ...copy.querySelectorAll("*")]) {
       for (const name of element.getAttributeNames()) {
-        if (/^(id|tabindex|role|aria-.*|data-.*)$/.test(name)) element.removeAttribute(name);
+        if (/^(id|tabindex|role|aria-.*|data-(?!state).*)$/.test(name)) element.removeAttribute(name);
       }
     }
-    // Focus rings are invisible in a still picture.
-    copy.querySelectorAll(".ring, g:empty").forEach((element) => element.remove());
+    // Focus rings are invisible in a still picture, and its page has its own caption.
+    copy.querySelectorAll(".ring, .stage-caption, g:empty").forEach((element) => element.remove());
     return copy.outerHTML;
   });
 }

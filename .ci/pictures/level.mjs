@@ -1,58 +1,57 @@
-// The README's animation: level 1, played with the mouse.
+// The shop in a failover: the challenge of level 6, lost by stopping the master first.
+/* global document, window */
 
-import { newPage } from "./lab.mjs";
+import { HERO_LEVEL } from "./cues.mjs";
+import { holdTimers, newPage, settle } from "./lab.mjs";
 
-/** For how long a result, and one position of a drag, are shown. */
-const RESULT_MS = 1400;
-const DRAG_MS = 110;
-const DRAG_FRAMES = 5;
+/** A level's frames last any time in this range, in ms. */
+const FRAME_DELAYS_MS = Array.from({ length: 1451 }, (_, index) => 50 + index);
+const FRAMES_MAX = 500;
 
 /**
+ * Plays the failover frame by frame, beginning with the healthy shop.
+ * @template T
  * @param {import("playwright-core").Browser} browser
- * @param {string} url The address of level 1.
- * @returns {Promise<{frames: Buffer[], delay: number[]}>}
+ * @param {string} origin
+ * @param {import("playwright-core").BrowserContextOptions} options
+ * @param {(page: import("playwright-core").Page) => Promise<T>} capture
+ * @returns {Promise<{picture: T, text: string, ms: number}[]>} With the stage's text, and the
+ *   display time in the web app.
  */
-export async function playLevel(browser, url) {
-  const page = await newPage(browser, { viewport: { width: 1200, height: 680 } });
-  const [frames, delay] = [[], []];
-  /** @param {number} ms */
-  const shoot = async (ms) => {
-    frames.push(await page.screenshot({ animations: "disabled" }));
-    delay.push(ms);
+export async function playFailover(browser, origin, options, capture) {
+  const page = await newPage(browser, options);
+  await holdTimers(page, FRAME_DELAYS_MS);
+  await page.goto(`${origin}/index.html#lesson=${HERO_LEVEL}`);
+  const tick = async () => {
+    const ms = await page.evaluate(() => window.manualClock.tick());
+    await settle(page);
+    return ms;
   };
-  /** @param {number} actions */
-  const shootResult = async (actions) => {
-    await page.waitForSelector(`main.level[data-actions='${actions}'][data-playing=false]`);
-    await page.waitForSelector("#stage .node");
-    await shoot(RESULT_MS);
-  };
-  /** @param {string} selector */
-  const centre = async (selector) => {
-    const { x, y, width, height } = await page.locator(selector).boundingBox();
-    return [x + width / 2, y + height / 2];
-  };
-  await page.goto(url);
-  await shootResult(0);
-  for (const actions of [1, 2]) {
-    await page.click("#primary");
-    await shootResult(actions);
-  }
-  for (const [port, actions] of [[7001, 3], [7002, 4]]) {
-    const [x, y] = await centre(".slot-drag .chip");
-    const [toX, toY] = await centre(`#stage .node[data-port='${port}']`);
-    await page.mouse.move(x, y);
-    await page.mouse.down();
-    for (let frame = 1; frame <= DRAG_FRAMES; frame++) {
-      const part = frame / DRAG_FRAMES;
-      await page.mouse.move(x + (toX - x) * part, y + (toY - y) * part);
-      await shoot(frame === DRAG_FRAMES ? 4 * DRAG_MS : DRAG_MS);
+  const playOut = async (onFrame) => {
+    await settle(page);
+    for (let frame = 0; await page.isVisible("main.level[data-playing=true]"); frame++) {
+      if (frame === FRAMES_MAX) throw new Error(`${page.url()} does not come to rest`);
+      await onFrame();
     }
-    await page.mouse.up();
-    await shootResult(actions);
-  }
-  await page.click("#primary");
-  await shootResult(5);
-  delay[delay.length - 1] *= 3;
+  };
+  const frames = [];
+  const shoot = async () => {
+    const text = (await page.locator("#stage text").allTextContents()).join(" ");
+    frames.push({ picture: await capture(page), text, ms: await tick() });
+  };
+  await page.waitForSelector("#stage .node");
+  await playOut(tick);
+  await page.click("#to-challenge");
+  await page.waitForSelector("#stage .node[data-port='7005']");
+  await playOut(tick);
+  await shoot();
+  await page.click("#stage .node[data-port='7001']");
+  await page.locator("[role=menuitem]").first().click();
+  await page.mouse.move(0, 0);
+  await page.evaluate(() => document.activeElement.blur());
+  await page.waitForSelector("main.level[data-playing=true]");
+  await playOut(shoot);
+  await shoot();
   await page.close();
-  return { frames, delay };
+  return frames;
 }

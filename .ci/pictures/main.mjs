@@ -15,9 +15,9 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 
-import { CHAPTERS, ELECTION, FAILOVER, FIRST_LEVEL, HERO, HERO_LESSON } from "./cues.mjs";
+import { CHAPTERS, ELECTION, FAILOVER, FIRST_LEVEL, HERO } from "./cues.mjs";
 import { newPage, openLesson, playSteps, playUntil, settle, stageSvg } from "./lab.mjs";
-import { playLevel } from "./level.mjs";
+import { playFailover } from "./level.mjs";
 
 /** @typedef {import("playwright-core").Browser} Browser */
 /** @typedef {Record<string, Buffer | string>} Files Contents by their path in the repository. */
@@ -38,6 +38,10 @@ const CONTENT_TYPES = {
 };
 const SIZE_LIMITS = { ".gif": 1_000_000, ".json": 150_000, ".png": 300_000 };
 const LAPTOP = { width: 1440, height: 900 };
+/** Leaves 900 x 560 pixels to the stage of a level. */
+const LEVEL = { width: 1320, height: 672 };
+/** For how long the animation shows its first and its last frame. */
+const REST_MS = 2500;
 const SHARP_TEXT = { deviceScaleFactor: 1.5 };
 
 /**
@@ -89,6 +93,24 @@ async function stages(browser, origin, lesson, cues) {
 }
 
 /**
+ * Takes the stage at each cue of the hero, in each language.
+ * @param {Browser} browser
+ * @param {string} origin
+ * @returns {Promise<Record<string, string>[]>} For each cue, the SVG by the language's tag.
+ */
+async function heroStages(browser, origin) {
+  const runs = new Map();
+  for (const locale of ["en", ...TRANSLATED]) {
+    runs.set(locale, await playFailover(browser, origin, { locale, viewport: LEVEL }, stageSvg));
+  }
+  return HERO.map(({ stage }) => {
+    const at = runs.get("en").findLastIndex(({ text }) => stage.test(text));
+    if (at < 0) throw new Error(`the failover has no frame with ${stage}: update the cue`);
+    return Object.fromEntries([...runs].map(([tag, frames]) => [tag, frames[at].picture]));
+  });
+}
+
+/**
  * The pictures of the course page, in each language.
  * @param {Browser} browser
  * @param {string} origin
@@ -96,7 +118,7 @@ async function stages(browser, origin, lesson, cues) {
  * @returns {Promise<Files>}
  */
 async function coursePictures(browser, origin, level) {
-  const hero = await stages(browser, origin, HERO_LESSON, HERO);
+  const hero = await heroStages(browser, origin);
   const chapters = [];
   for (const cue of CHAPTERS) chapters.push(...(await stages(browser, origin, cue.lesson, [cue])));
   const json = (tag, more) => {
@@ -111,10 +133,13 @@ async function coursePictures(browser, origin, level) {
 /**
  * @param {Browser} browser
  * @param {string} origin
- * @returns {Promise<Buffer>} A GIF of level 1 being played.
+ * @returns {Promise<Buffer>} A GIF of the shop in a failover.
  */
 async function animation(browser, origin) {
-  const { frames, delay } = await playLevel(browser, `${origin}/index.html#lesson=${FIRST_LEVEL}`);
+  const shoot = (page) => page.screenshot({ animations: "disabled" });
+  const played = await playFailover(browser, origin, { viewport: LEVEL }, shoot);
+  const frames = played.map(({ picture }) => picture);
+  const delay = played.map(({ ms }) => Math.min(ms, REST_MS));
   return sharp(frames, { join: { animated: true } }).gif({ delay, dither: 0, effort: 3 }).toBuffer();
 }
 
@@ -158,7 +183,7 @@ async function failover(browser, origin) {
  */
 async function messageDiagram(browser, origin) {
   const page = await newPage(browser, { viewport: LAPTOP });
-  await openLesson(page, origin, HERO_LESSON);
+  await openLesson(page, origin, FAILOVER.lesson);
   const buffer = Buffer.from(ELECTION.source);
   await page.setInputFiles("#open-file", { name: "election.md", mimeType: "text/plain", buffer });
   await page.locator(".lesson-title", { hasText: "An election" }).waitFor();
@@ -182,8 +207,6 @@ async function sandbox(browser, origin) {
   const page = await newPage(browser, { viewport: LAPTOP, ...SHARP_TEXT });
   await page.goto(`${origin}/index.html#sandbox`);
   await page.click("#add-node");
-  await page.click(".node[data-port='7006']");
-  await page.getByRole("menuitem", { name: "Join as a master" }).click();
   await page.locator("#terminal-log").getByText("New node added correctly").waitFor();
   await page.waitForSelector("#work[data-state=settled]");
   await page.click("#balance");
@@ -206,7 +229,10 @@ async function editor(browser, origin) {
   const page = await newPage(browser, { viewport: LAPTOP, ...SHARP_TEXT });
   await page.goto(`${origin}/index.html#write`);
   await page.click("#new-lesson");
+  await page.waitForSelector("#test[data-state=passed]");
+  await page.waitForSelector("#stage .node");
   await page.click("#record");
+  await page.waitForSelector(".recording");
   for (const line of ["SET user:1 alice", "7000> GET user:1"]) {
     await page.fill("#terminal-line", line);
     await page.press("#terminal-line", "Enter");
@@ -288,7 +314,7 @@ try {
     messageDiagram(browser, origin),
   ]);
   await save({
-    "docs/images/level-1.gif": gif,
+    "docs/images/shop.gif": gif,
     ...course,
     ...why,
     ...diagram,

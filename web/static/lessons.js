@@ -6,7 +6,7 @@ import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js?BUI
 
 const STATES = { done: t("\u2713 done"), begun: t("started") };
 const STARS = 3;
-const FRAME_MS = 1600;
+const FRAME_MS = 2400;
 const isBuiltIn = document.body.dataset.course === "built-in";
 const items = [...document.querySelectorAll(".course-lessons > li")];
 const start = document.querySelector("#start");
