@@ -60,7 +60,8 @@ fn every_customer_is_counted_once_whatever_fails() {
 #[test]
 fn planned_work_turns_nobody_away() {
     let works = [
-        "7003> CLUSTER FAILOVER; run until 7000 is replica of 7003; kill 7000; run 1s; restart 7000",
+        "7003> CLUSTER FAILOVER; run until 7000 is replica of 7003; kill 7000; run 1s; \
+         restart 7000",
         "kill 7003",
         "redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
          --cluster-to <id 7001> --cluster-slots 3400 --cluster-yes",
@@ -126,6 +127,7 @@ fn a_refusal_names_its_own_cause() {
         ("shop order MSET cart:<n> a city:<n> b", "cross-slot", "cart:"),
         ("config 7000 min-replicas-to-write 1; kill 7003", "too-few-replicas", "7003 was not"),
         ("shop capacity 5/s", "overloaded", "33 % of the slots"),
+        ("> SET b 1; shop browse 10% GET b; shop capacity 6/s", "overloaded", "for b, and also"),
         ("shop capacity 10/s; shop order SET {b}<n> 1", "hot-slot", "3300"),
         (
             "shop order GET b; 7000> CLUSTER SETSLOT 3300 MIGRATING <id 7001>",
@@ -133,7 +135,7 @@ fn a_refusal_names_its_own_cause() {
             "ASK",
         ),
         (&taken, "key-left-behind", "b had stayed on 7000"),
-        ("shop order GET b", "other", "7000 did not have it"),
+        ("shop order GET b", "other", "7000 had no key of that name"),
     ] {
         let session = day(&format!("{plan}; shop open 30/s; run 4s"));
         assert_cause(&session, Harm::TurnedAway, reason, words);

@@ -45,10 +45,21 @@ pub(super) fn explain_imbalance(day: &Day) -> Option<Explanation> {
 
 fn share(Context { cluster, subject, .. }: Context) -> Message {
     let master = subject.node().master().and_then(|id| cluster.current(id)).unwrap_or(subject);
-    message!(
-        "It served {percent} % of the slots, and each slot brings its customers.",
-        percent = percent_of_slots(master.node().own_slots())
-    )
+    let slots = master.node().own_slots();
+    let percent = percent_of_slots(slots);
+    let mut keys =
+        cluster.world.shop().into_iter().flat_map(|(_, shop)| shop.settings().fixed_keys());
+    match keys.find(|(key, _)| slots.contains(slot_of_key(key))) {
+        Some((key, _)) => message!(
+            "It had customers for {key}, and also the orders of {percent} % of the slots.",
+            key = quote_arg(key),
+            percent
+        ),
+        None => message!(
+            "It served {percent} % of the slots, and each slot brings its customers.",
+            percent
+        ),
+    }
 }
 
 pub(super) fn percent_of_slots(slots: &SlotSet) -> usize {

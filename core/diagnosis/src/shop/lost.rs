@@ -1,6 +1,6 @@
 //! Orders that the shop confirmed, and that the cluster then lost.
 
-use hashslot_message::{message, plural};
+use hashslot_message::{Arg, message, plural};
 use hashslot_sim::requests::{Loss, LossKind};
 
 use super::{Day, Explanation, Reason, Verdict, middle, outage};
@@ -41,7 +41,8 @@ fn unreplicated(day: &Day, loss: &Loss, context: Context) -> Option<Verdict> {
     let barrier = barrier::between(cluster, cluster.member(peer)?, subject, Traffic::Replication)?;
     let fault = barrier.causes(past).into_iter().max()?;
     let began = past.trace().get(fault)?.at.max(day.since).min(loss.first_acknowledged);
-    let (second, span) = (day.second_of(fault)?, loss.last_acknowledged.since(began));
+    let second = day.second_of(fault)?;
+    let span = Arg::Millis(loss.last_acknowledged.since(began).millis().next_multiple_of(100));
     if outage::isolation(context).is_some() {
         let text = message!(
             "At {second} s the network cut {node} off, but it kept selling for {span}. {peer} \

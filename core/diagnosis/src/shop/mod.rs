@@ -91,7 +91,7 @@ impl Day<'_> {
     fn second_of(&self, position: usize) -> Option<u64> {
         let (world, at) = (self.past.session.world(), self.past.trace().get(position)?.at);
         let opening = world.shop()?.1.opened_at().filter(|&opening| opening <= at);
-        let opening = opening.or(world.requests().sales().began_at())?.max(self.since);
+        let opening = opening.or(world.requests().sales().began_at())?;
         Some((at.max(opening).since(opening).millis() + 500) / 1_000)
     }
 }

@@ -104,7 +104,8 @@ fn missing(key: KeyName, Context { cluster, subject, past }: Context) -> Option<
         cluster.members().find(|member| member.actor == owner)
     };
     let Some(peer) = cluster.members().find(has_key).or_else(former_holder) else {
-        let text = message!("Customers asked for {key}, but {node} did not have it.", key, node);
+        let text =
+            message!("Customers asked for {key}, but {node} had no key of that name.", key, node);
         return Some(Reason::Other.at(node, text));
     };
     let text = message!(

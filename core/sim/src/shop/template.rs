@@ -5,7 +5,7 @@ use hashslot_store::{Args, Flags, find_data_command};
 
 use crate::requests::Request;
 
-const PLACEHOLDER: &[u8] = b"<n>";
+const NUMBER_MARK: &[u8] = b"<n>";
 /// The limit of [`stored_bytes`] for a template.
 pub(crate) const ORDER_BYTES_MAX: u64 = 4 << 20;
 /// The estimated memory of a key without its name and value.
@@ -18,8 +18,8 @@ pub(super) fn fill(template: &[Bytes], number: u64) -> Args {
         let mut filled = Vec::with_capacity(arg.len());
         for &byte in arg.iter() {
             filled.push(byte);
-            if filled.ends_with(PLACEHOLDER) {
-                filled.truncate(filled.len() - PLACEHOLDER.len());
+            if filled.ends_with(NUMBER_MARK) {
+                filled.truncate(filled.len() - NUMBER_MARK.len());
                 filled.extend_from_slice(number.as_bytes());
             }
         }
@@ -28,11 +28,11 @@ pub(super) fn fill(template: &[Bytes], number: u64) -> Args {
     template.iter().map(fill_arg).collect()
 }
 
-/// Returns the first key unless it has a placeholder, and whether the command writes.
+/// Returns the first key unless it has `<n>`, and whether the command writes.
 pub(super) fn fixed_key(template: &[Bytes]) -> Option<(&Bytes, bool)> {
     let spec = &find_data_command(template.first()?)?.spec;
     let key = spec.keys_of(template).next()?;
-    key.windows(PLACEHOLDER.len()).all(|part| part != PLACEHOLDER).then_some((key, spec.is_write()))
+    key.windows(NUMBER_MARK.len()).all(|part| part != NUMBER_MARK).then_some((key, spec.is_write()))
 }
 
 /// Returns `None` unless `args` is a data command that has a key and does not block.
