@@ -7,6 +7,7 @@ use hashslot_lesson::checks::samples::TASK;
 use hashslot_lesson::format::{Lesson, Measure, Move};
 use hashslot_lesson::level::Offer;
 use hashslot_lesson::{Observation, Player, RunnerRequest};
+use hashslot_sim::redis_cli::{Mode, Subcommand};
 use hashslot_sim::step::{ClientName, Line, Step};
 
 use super::goal::Answer;
@@ -40,7 +41,7 @@ type Values = [u64; MEASURES.len()];
 pub fn of_recording(place: &Place, lines: &[Line]) -> Result<Edit, String> {
     // A level waits by itself after each move.
     let step = |line: &Line| match line {
-        Line::Step(step) if !step.only_waits() => Some(step.clone()),
+        Line::Step(step) if !step.only_waits() => Some(at_prompt(step).unwrap_or(step.clone())),
         _ => None,
     };
     let steps: Vec<Step> = lines.iter().filter_map(step).collect();
@@ -109,10 +110,33 @@ fn first_move(player: &Player, steps: &[Step]) -> (Move, usize) {
     let matching = |Offer { what, steps: mut own, .. }| {
         own.retain(|step| !step.only_waits());
         let is_gesture = matches!(what, Move::Gesture(_)) && !own.is_empty();
-        (is_gesture && steps.starts_with(&own)).then_some((what, own.len()))
+        let is_start = steps.get(..own.len())?.iter().zip(&own).all(is_alike);
+        (is_gesture && is_start).then_some((what, own.len()))
     };
     let longest = player.offers().into_iter().filter_map(matching).max_by_key(|(_, count)| *count);
-    longest.unwrap_or_else(|| (Move::Step(steps[0].clone()), 1))
+    longest.unwrap_or_else(|| {
+        let drag = player.move_of(&steps[..1]).filter(|what| matches!(what, Move::Gesture(_)));
+        (drag.unwrap_or_else(|| Move::Step(steps[0].clone())), 1)
+    })
+}
+
+/// Whether two steps differ at most in the member through which a node joins.
+fn is_alike((one, other): (&Step, &Step)) -> bool {
+    let joining = |step: &Step| {
+        let Step::RedisCli(call) = step else { return None };
+        let options = call.options().ok()?;
+        let Mode::Cluster(Subcommand::AddNode { new, .. }) = options.mode else { return None };
+        Some((new, options.cluster, step.ports()))
+    };
+    one == other || joining(one).is_some_and(|own| Some(own) == joining(other))
+}
+
+/// Rewrites `redis-cli -p PORT COMMAND`, which a node's menu sends, as `PORT> COMMAND`.
+fn at_prompt(step: &Step) -> Option<Step> {
+    let text = step.to_string();
+    let (port, command) = text.strip_prefix("$ redis-cli -p ")?.split_once(' ')?;
+    let is_plain = !command.starts_with('-') && !command.contains(" | ");
+    Step::parse(&format!("{port}> {command}")).ok().filter(|_| is_plain)
 }
 
 /// The `when:` line for the most significant measure that has changed.

@@ -431,6 +431,21 @@ fn each_recorded_task_begins_where_the_last_one_ended() {
 }
 
 #[test]
+fn the_lines_of_the_menus_become_the_gestures_of_a_task() {
+    let lines = [
+        "$ add node 7003",
+        "$ redis-cli --cluster add-node 127.0.0.1:7003 127.0.0.1:7001 --cluster-slave \
+         --cluster-master-id <id 7001>",
+        "wait",
+        "$ redis-cli -p 7003 CLUSTER FAILOVER",
+    ];
+    let text = add(tour(), &lines[..3], Action::Task);
+    assert_has(&text, &["tools: add replica\n", "solution: add replica 7001\n```"]);
+    let text = add(&text, &lines[3..], Action::Task);
+    assert_has(&text, &["tools: fail over\nwhen: failovers >= 1\nsolution: fail over 7003"]);
+}
+
+#[test]
 fn a_recording_that_is_no_task_says_why() {
     let why = |text: &str, lines: &[&str]| {
         let lines = lines.iter().map(ToString::to_string).collect();
