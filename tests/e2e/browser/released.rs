@@ -125,3 +125,19 @@ async fn points_are_read_from_the_platform_alone_and_from_the_browser_alone() {
         assert_eq!(leave(&page, 0).await[STATUS], "incomplete", "a new attempt");
     }
 }
+
+#[tokio::test]
+async fn a_level_that_was_won_before_it_had_a_challenge_stays_won() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let paths = files_named("progress.json");
+    let path = paths.iter().find(|path| path.ends_with("27465941/progress.json")).unwrap();
+    let kept = json!({ "localStorage": read(path).parse::<Value>().unwrap() });
+    let page = blank(&browser).await;
+    let server = restore(&page, &Build::of_site(), &kept, "localStorage").await;
+    page.goto(&format!("{}#lesson=a-server-dies", server.url)).await;
+    page.wait_for_text("#the-end", "Level won").await;
+    page.click("#new-challenge").await;
+    page.find("#to-challenge").await;
+    page.goto(&format!("{}lessons.html", server.url)).await;
+    page.find("[data-key=a-server-dies][data-state=done]").await;
+}

@@ -55,8 +55,11 @@ fn the_best_try_counts_even_after_a_hand_in() {
     send(&mut lab, Skip);
     assert_eq!(ann.ask(&lab.hand_in()), Message::Done);
     assert_eq!(counts(&server), ["Student 0: 0 0 0 1 0"]);
+    assert!(server.results(&["--json"]).contains("\"is_finished\":false"));
     earn(&mut lab, 1);
+    send(&mut lab, Restart);
     assert_eq!(ann.ask(&lab.hand_in()), Message::Done);
+    assert!(server.results(&["--json"]).contains("\"is_finished\":true"));
     for (earned, best) in [(1, 1), (3, 3), (2, 3)] {
         let mut lab = Follower::open(&text);
         earn(&mut lab, earned);

@@ -4,6 +4,7 @@ use hashslot_core::lab::hand_in;
 use hashslot_core::lab::incident::Verdict;
 use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind};
 use hashslot_core::lesson::{Block, RunnerRequest};
+use hashslot_lab::class::stars_marker;
 use serde::Serialize;
 
 use super::copies::{Comparison, Copies};
@@ -80,9 +81,14 @@ fn replay(student: &str, text: String) -> Result<Work, String> {
                 (&Block::Incident(_), Some(incident)) => Some(task::of_incident(block, incident)),
                 _ => task::of_block(block, state.verdicts.get(&number)),
             };
+            // A star finishes a level, also during another try. Skipping does not.
+            let is_finished = match lesson.challenge() {
+                Some(_) => stars_marker(&lesson, state).is_some(),
+                None => state.pause == Pause::Over || state.ask == RunnerRequest::Done,
+            };
             Ok(Work {
                 lesson: lesson.front.title.clone(),
-                is_finished: state.pause == Pause::Over || state.ask == RunnerRequest::Done,
+                is_finished,
                 tasks: lesson.blocks.iter().enumerate().filter_map(task).collect(),
                 remark: note,
                 incident: shown.incident.as_ref().and_then(|incident| incident.verdict().cloned()),
