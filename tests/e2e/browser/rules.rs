@@ -72,7 +72,7 @@ async fn tab_completes_a_command_and_the_next_task_leaves_the_focus_in_the_termi
 }
 
 #[tokio::test]
-async fn a_lesson_keeps_its_output_in_view_and_marks_the_steps_of_the_simulator() {
+async fn a_lesson_keeps_its_output_in_view_grows_by_clicks_and_marks_simulated_steps() {
     let lab = "\n```lab\n7000> PING\nPONG\n```\n";
     let blocks = [lab, &"\nIt answers.\n".repeat(40), lab].concat();
     let Some((_browser, _server, page)) = opened(&blocks, Screen::DESKTOP).await else { return };
@@ -83,15 +83,18 @@ async fn a_lesson_keeps_its_output_in_view_and_marks_the_steps_of_the_simulator(
         (page.bounding_box(".output").await, page.bounding_box("main").await);
     assert!(output >= column, "the output is {} px above the column", column - output);
 
-    page.click(".node[data-port='7001']").await;
-    page.wait_for_text("[role=menuitem]", "Add a replica").await;
-    page.click("[role=menuitem]").await;
-    to_present(&page).await;
-    page.find(".node[data-port='7006'][data-role=replica]").await;
+    for (from_end, item) in [(3, "Add a server"), (2, "Balance the slots")] {
+        page.click(".node[data-port='7001']").await;
+        let selector = format!("[role=menuitem]:nth-last-child({from_end})");
+        page.wait_for_text(&selector, item).await;
+        page.click(&selector).await;
+        page.wait_until_stable().await;
+    }
+    page.wait_for_text(".node[data-port='7006']", "4096 slots").await;
     page.click("#terminal-button").await;
     page.type_into("#terminal-line", &format!("kill 7006{}", key::ENTER)).await;
     page.wait_for_text("#terminal-log", "kill 7006").await;
     let marked = "return [...document.querySelectorAll('[data-simulated]')]
         .map((line) => line.textContent);";
-    assert_eq!(page.evaluate(marked).await, json!(["$ add node 7006", "$ kill 7006"]));
+    assert_eq!(page.evaluate(marked).await, json!(["$ add node 7006", "$ run 5s", "$ kill 7006"]));
 }

@@ -9,6 +9,7 @@ use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use crate::incident;
 use crate::lab::ViewState;
+use crate::polling::live_status;
 
 /// The port of a first node.
 const FIRST_PORT: u16 = 7000;
@@ -117,10 +118,11 @@ impl<'a> Nodes<'a> {
     /// Starts a node. If there is a cluster, the node joins it without slots.
     pub fn add_server(self) -> Vec<String> {
         let has_cluster = !self.owners().is_empty() || incident::open_in(self.0).is_some();
-        [self.add()]
-            .into_iter()
-            .chain(self.join(self.free_port()).filter(|_| has_cluster))
-            .collect()
+        let join = self.join(self.free_port()).filter(|_| has_cluster);
+        // Where time stands still, the others would not know the node when Balance is pressed.
+        let does_time_run = self.0.sandbox.is_some() || live_status(self.0).is_some();
+        let wait = (join.is_some() && !does_time_run).then(|| "$ run 5s".to_owned());
+        [self.add()].into_iter().chain(join).chain(wait).collect()
     }
 
     /// Starts a node, and lets it join as a replica of `master`.

@@ -14,6 +14,7 @@ pub use column::SandboxColumn;
 pub use form::FormSheet;
 use gloo::timers::callback::Timeout;
 use hashslot_core::lab::level::LevelRequest;
+use hashslot_core::sim::step::Step;
 pub use questions::Form;
 use yew::Callback;
 
@@ -58,10 +59,20 @@ pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
         Activity::Incident(incident) if incident.is_open() => {
             client.dispatch(Action::Terminal(TerminalInput::Run { node: None, lines }));
         }
+        // As in a level, the stage does not play each of the many commands of redis-cli.
+        Activity::Lesson | Activity::Incident(_) if lines.iter().any(|line| is_manager(line)) => {
+            let handle = client.clone();
+            let skip = move |()| handle.play(RequestKind::CatchUp);
+            perform_in_turn(client, lines.into(), skip.into());
+        }
         Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => {
             perform_in_turn(client, lines.into(), Callback::noop());
         }
     }
+}
+
+fn is_manager(line: &str) -> bool {
+    matches!(Step::parse(line), Ok(Step::RedisCli(call)) if call.manages_cluster())
 }
 
 /// Shows the lines of a gesture in the terminal, with the end of their output.

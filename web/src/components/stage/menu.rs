@@ -1,6 +1,6 @@
 //! A context menu: the properties of a node or link, and its actions.
 //!
-//! It is placed beside its anchor where there is room, and along the bottom edge on a phone. Arrow
+//! It is placed at its node's card, and along the bottom edge on a phone. Arrow
 //! keys move between the items and Escape closes it. The Content-Security-Policy forbids style
 //! attributes, so the position is set through the CSSOM.
 
@@ -126,7 +126,8 @@ const MARGIN: f64 = 8.0;
 /// Up to this viewport width, the menu is shown along the bottom edge. Must match the style sheet.
 const NARROW: f64 = 760.0;
 
-/// Positions the menu to the right of its anchor, or else to the left, within the viewport.
+/// Positions the menu below or above the node's card, so that the other masters can be compared.
+/// A menu that is too tall for that goes beside the card.
 fn place(menu: &NodeRef, port: u16) {
     let Some(menu) = menu.cast::<HtmlElement>() else { return };
     let number =
@@ -137,12 +138,18 @@ fn place(menu: &NodeRef, port: u16) {
     let anchor = card.get_bounding_client_rect();
     let (width, height) = (f64::from(menu.offset_width()), f64::from(menu.offset_height()));
     let right = anchor.right() + MARGIN;
-    let left = match right + width + MARGIN <= page_width {
-        true => right,
-        false => anchor.left() - MARGIN - width,
+    let (below, above) = (anchor.bottom() + MARGIN, anchor.top() - MARGIN - height);
+    let (left, top) = if below + height + MARGIN <= page_height {
+        (anchor.left(), below)
+    } else if above >= MARGIN {
+        (anchor.left(), above)
+    } else if right + width + MARGIN <= page_width {
+        (right, anchor.top())
+    } else {
+        (anchor.left() - MARGIN - width, anchor.top())
     };
     let left = left.min(page_width - width - MARGIN).max(MARGIN);
-    let top = anchor.top().min(page_height - height - MARGIN).max(MARGIN);
+    let top = top.min(page_height - height - MARGIN).max(MARGIN);
     for (name, value) in [("left", left), ("top", top)] {
         // If this fails, the menu stays in the corner, where it is still usable.
         menu.style().set_property(name, &format!("{value:.0}px")).ok();

@@ -60,8 +60,9 @@ pub fn Terminal(props: &Props) -> Html {
     let screen = use_reducer(Screen::default);
     let field = use_node_ref();
     let commands = offered_commands(props);
-    // On a phone, the keyboard would cover the words with which a level's command is tapped.
-    let wants_keyboard = !use_is_narrow() || commands.is_empty();
+    // On a phone, the keyboard would cover the words of a task, or the reply to a menu's command.
+    let is_incident = props.shown.as_deref().and_then(incident::open_in).is_some();
+    let wants_keyboard = !use_is_narrow() || commands.is_empty() && !is_incident;
     let target = if wants_keyboard { field.clone() } else { NodeRef::default() };
     use_focus(props.is_open, &target);
     {
@@ -139,8 +140,8 @@ fn offered_commands(props: &Props) -> &[CommandForm] {
     task.map_or(&[], |task| &task.commands)
 }
 
-/// Hook: opens the terminal for a task with commands, and gives its room back to the stage where
-/// that needs it: on a phone, in a challenge, and in the next level.
+/// Hook: opens the terminal for a task with only commands, and gives its room back where the
+/// stage needs it: on a phone, in a challenge, and in the next level.
 #[hook]
 fn use_task(
     props: &Props,
@@ -153,8 +154,11 @@ fn use_task(
     let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
     let first_port = props.shown.as_ref().and_then(|shown| shown.ports.first().copied());
     let sender = commands.first().zip(first_port).map(|(form, port)| recipients::of(form, port));
+    let open = props.source.as_deref().zip(props.shown.as_deref());
+    let task = open.and_then(|(lesson, shown)| current_task(lesson, shown));
+    let must_type = task.is_some_and(|task| task.tools.is_empty() && task.controls.is_empty());
     let known = use_mut_ref(|| None);
-    use_effect_with((cluster, sender), move |(cluster, sender)| {
+    use_effect_with((cluster, sender, must_type), move |(cluster, sender, _)| {
         let is_new = known.replace(cluster.clone()) != *cluster;
         let Some((_, is_challenge)) = *cluster else { return };
         if is_new {
@@ -165,7 +169,7 @@ fn use_task(
         if is_new || !is_chosen {
             screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
         }
-        if sender.is_some() && !is_narrow {
+        if sender.is_some() && must_type && !is_narrow {
             client.dispatch(Action::ShowTerminal(true));
         } else if is_new || sender.is_none() && (is_narrow || is_challenge) {
             client.dispatch(Action::ShowTerminal(false));
@@ -292,7 +296,8 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             focus(&field);
             // On a phone, the terminal takes room from the column. The task stays in view.
             let task = element(
-                ".lesson-block:last-child .goal .task, .incident .goal .checks, .level .current, #challenge",
+                ".lesson-block:last-child .goal .task, .incident .goal .checks, \
+                 .level .current, #challenge",
             );
             task.filter(|_| is_narrow)
                 .inspect(|task| scroll_to(task, ScrollLogicalPosition::Start));

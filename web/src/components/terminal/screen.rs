@@ -263,7 +263,7 @@ impl Screen {
                 // One output entry may span several lines.
                 let lines = printed.iter().flat_map(|text| text.split('\n'));
                 lines.for_each(|line| self.push(None, line.to_owned()));
-                if printed.iter().any(|line| line.starts_with("Could not connect")) {
+                if printed.last().is_some_and(|line| line.starts_with("Could not connect")) {
                     let note =
                         t!("This node does not answer. Choose another one in the list above, or \
                          start the line with its port, as in: 7000> PING");

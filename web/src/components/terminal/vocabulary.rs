@@ -12,8 +12,8 @@ use crate::lab::ViewState;
 use crate::sandbox::gestures::Nodes;
 
 /// The words that are offered before all others, in this order.
-const COMMON: &str = "GET SET CLUSTER NODES INFO CONFIG ROLE DBSIZE WAIT MIGRATE SLOTS KEYSLOT \
-    FAILOVER REPLICATE SETSLOT MEET FORGET maxmemory min-replicas-to-write maxclients";
+const COMMON: &str = "GET SET CLUSTER NODES INFO CONFIG ROLE DBSIZE WAIT MIGRATE DEL SLOTS \
+    KEYSLOT FAILOVER REPLICATE SETSLOT MEET FORGET maxmemory min-replicas-to-write maxclients";
 const INFO_SECTIONS: &str = "replication memory clients keyspace stats persistence server";
 
 /// The values that a command can name at the displayed time.
