@@ -272,9 +272,10 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
         let position = (lesson.block, lesson.ask.clone(), lesson.done.len(), chosen);
         let incident = shown.incident.as_ref();
         let is_done = incident.map_or(lesson.ask == RunnerRequest::Done, |state| state.is_solved());
-        // The header shows stored wins, and must not give the end of a day away.
-        let is_done = is_done && level.is_none_or(|level| !level.is_day);
         let setup = model.lesson.as_deref();
+        // A challenge is won with a star, not by skipping it.
+        let has_challenge = setup.is_some_and(|lesson| lesson.challenge().is_some());
+        let is_done = if has_challenge { stars::earned(model).is_some() } else { is_done };
         (
             is_done,
             position,

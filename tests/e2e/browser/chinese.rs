@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::class::join;
 use super::course::HAS_WORKER;
-use super::levels::{Player, WAYS};
+use super::level_player::{Player, way};
 
 const CHINESE: &str = "zh-CN";
 const HAN: &str = r"/\p{Script=Han}/u";
@@ -40,22 +40,21 @@ async fn levels_are_won_and_fit_on_a_desktop_and_a_phone() {
     for (device, first) in [(InputDevice::Mouse, 0), (InputDevice::Touch, 11)] {
         let Some(browser) = Browser::pooled().await else { return };
         let (server, mut faults) = (FileServer::start().await, Vec::new());
-        for index in if seeds::is_thorough() { 0..WAYS.len() } else { first..first + 1 } {
+        for index in if seeds::is_thorough() { 0..BUILTIN_LEVELS.len() } else { first..first + 1 } {
             let id = BUILTIN_LEVELS[index].id;
             let page = browser.open_in(CHINESE, &server.lesson(id), device.screen()).await;
             let player = Player::of(page, device).await;
             let name = |part: &str| format!("chinese-{device:?}-{:02}-{part}", index + 1);
-            for (number, &gesture) in WAYS[index].iter().enumerate() {
-                if !player.has_won().await {
-                    player.make(gesture).await;
-                    faults.extend(player.page.clipped_texts().await);
-                }
-                if number == WAYS[index].len() / 2 - 1 {
+            let way = way(index);
+            for (number, gesture) in way.iter().enumerate() {
+                player.make(gesture).await;
+                faults.extend(player.page.clipped_texts().await);
+                if number == way.len() / 2 - 1 {
                     player.page.screenshot(&name("middle")).await;
                 }
             }
             player.page.screenshot(&name("end")).await;
-            wait_for_language(&player.page, "#the-end h3", true).await;
+            wait_for_language(&player.page, "#result h3", true).await;
             assert_eq!(player.page.audit(id).await, Vec::<String>::new());
             player.page.assert_clean().await;
             player.page.goto("about:blank").await;
@@ -72,7 +71,7 @@ async fn the_switch_and_a_shared_link_keep_the_moment() {
     let server = FileServer::start().await;
     let page = browser.open_in(CHINESE, &server.lesson("a-server-dies"), Screen::DESKTOP).await;
     let player = Player::of(page, InputDevice::Mouse).await;
-    for &gesture in &WAYS[5][..4] {
+    for gesture in &way(5)[..4] {
         player.make(gesture).await;
     }
     let page = &player.page;

@@ -1,128 +1,27 @@
-//! Every level is won by its gestures, and level 1 with each input device.
+//! Every level is won by its gestures, and level 1 with each input device. A challenge is lost,
+//! watched again, and won.
 
-use hashslot_core::lab::BUILTIN_LEVELS;
+use hashslot_core::lab::{self, BUILTIN_LEVELS};
 use hashslot_core::lesson::Lesson;
-use hashslot_tests::browser::{Browser, FileServer, InputDevice, Page, Theme, key};
+use hashslot_tests::browser::{Browser, FileServer, InputDevice, Theme, key};
 use hashslot_tests::seeds;
+use serde_json::json;
 
-use Gesture::*;
+use super::level_player::Gesture::{Enter, Menu, Slots};
+use super::level_player::{AT_REST, Player, node, press, way};
 
-const AT_REST: &str = "main.level[data-playing=false]";
-
-#[derive(Clone, Copy, Debug)]
-pub enum Gesture {
-    Guess,
-    /// Presses the button with this number in the current task, from 1.
-    Button(u8),
-    Type(&'static str),
-    Node(u16),
-    /// Drags the selected slots to a node.
-    Slots(u16),
-    /// Drags a node onto the card of another one.
-    Onto(u16, u16),
-}
-
-const ADD: Gesture = Button(1);
-#[rustfmt::skip]
-pub const WAYS: [&[Gesture]; 12] = [
-    &[ADD, ADD, Slots(7001), Slots(7002), Button(1)],
-    &[Type("ann"), Guess, Type("bob"), Type("eve")],
-    &[Guess, ADD, Button(1)],
-    &[Node(7000), Node(7002), Node(7001), Node(7000), Node(7002), Node(7000), Node(7001), Guess,
-        Node(7001), Node(7000)],
-    &[Button(1), Type("cart:{ann}"), Type("home"), Type("home:{ann}"), Guess, Type("shop")],
-    &[Guess, Node(7001), Node(7001), Node(7000), Node(7001), Node(7002), Node(7000)],
-    &[Guess, Node(7001), Node(7001), ADD, Button(2), Node(7004), Node(7000)],
-    &[Node(7004), Button(1), Guess, Node(7001), Node(7004), Node(7001), Button(1), Button(1),
-        Button(2)],
-    &[Node(7001), Button(1), Button(1), Button(2), Guess, Button(1), Button(1), Node(7004),
-        Button(1), Button(1), Button(1), Button(1), Button(1)],
-    &[Node(7000), Node(7000), Guess, Node(7000), Button(1), Node(7000), Node(7000), Node(7000),
-        Node(7000)],
-    &[Guess, ADD, Button(2), Node(7000), Node(7000), Button(1)],
-    &[Onto(7003, 7001), Onto(7004, 7002), Onto(7005, 7000), Node(7000), Guess, Node(7000),
-        Node(7000)],
-];
-
-pub struct Player {
-    pub page: Page,
-    device: InputDevice,
-}
-
-impl Player {
-    async fn open(browser: &Browser, url: &str, device: InputDevice, theme: Theme) -> Player {
-        Player::of(browser.open(url, device.screen(), theme).await, device).await
-    }
-
-    pub async fn of(page: Page, device: InputDevice) -> Player {
-        if device == InputDevice::Touch {
-            page.use_touch(device.screen()).await;
-        }
-        page.find(AT_REST).await;
-        page.evaluate("pageClock.hold();").await;
-        Player { page, device }
-    }
-
-    async fn press(&self, selector: &str) {
-        self.page.find(selector).await;
-        match self.device {
-            InputDevice::Mouse => self.page.click(selector).await,
-            InputDevice::Touch => self.page.tap(selector).await,
-            InputDevice::Keyboard => {
-                self.page.tab_to(selector).await;
-                self.page.press(key::ENTER).await;
-            }
-        }
-    }
-
-    async fn drag(&self, from: &str, to: u16) {
-        let (from, to) = (self.page.center_of(from).await, self.page.center_of(&node(to)).await);
-        match self.device {
-            InputDevice::Touch => self.page.swipe(from, to).await,
-            _ => self.page.drag(from, to).await,
-        }
-    }
-
-    /// Makes a gesture, and waits until the stage has shown its result.
-    pub async fn make(&self, gesture: Gesture) {
-        let state = "const { block, actions } = document.querySelector('main.level').dataset;";
-        let before = self.page.evaluate(&format!("{state} return block + ' ' + actions;")).await;
-        self.page.wait_until_stable().await;
-        match gesture {
-            Guess => self.press(".current .guess").await,
-            Button(number) => self.press(&format!(".current button:nth-child({number})")).await,
-            Type(text) => self.page.type_into("#primary", &format!("{text}{}", key::ENTER)).await,
-            Node(port) => self.press(&node(port)).await,
-            Slots(port) if self.device == InputDevice::Keyboard => self.press(&node(port)).await,
-            Slots(port) => self.drag(".slot-drag .chip", port).await,
-            Onto(port, other) => self.drag(&node(port), other).await,
-        }
-        let has_changed = format!("{state} return block + ' ' + actions !== {before} || null;");
-        self.page.wait_for_value(&has_changed).await;
-        self.page.tick_until_found(AT_REST).await;
-    }
-
-    pub async fn has_won(&self) -> bool {
-        self.page.evaluate("return document.querySelector('#the-end') !== null;").await == true
-    }
-}
-
-fn node(port: u16) -> String {
-    format!("#stage .node[data-port='{port}']")
-}
+/// The right arrow key of WebDriver.
+const RIGHT: &str = "\u{e014}";
 
 /// Audits every third level in its middle; `make conformance` audits all after every gesture.
 async fn wins(levels: std::ops::Range<usize>, device: InputDevice) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     for index in levels {
-        let (id, way) = (BUILTIN_LEVELS[index].id, WAYS[index]);
+        let (id, way) = (BUILTIN_LEVELS[index].id, way(index));
         let theme = [Theme::Light, Theme::Dark][index % 2];
         let player = Player::open(&browser, &server.lesson(id), device, theme).await;
-        for (number, &gesture) in way.iter().enumerate() {
-            if player.has_won().await {
-                break;
-            }
+        for (number, gesture) in way.iter().enumerate() {
             println!("{id}: {gesture:?}");
             player.make(gesture).await;
             if (index % 3 == 0 && number == way.len() / 2 - 1) || seeds::is_thorough() {
@@ -143,7 +42,7 @@ async fn the_first_six_levels_are_won_by_mouse() {
 
 #[tokio::test]
 async fn the_last_six_levels_are_won_by_mouse() {
-    wins(6..WAYS.len(), InputDevice::Mouse).await;
+    wins(6..BUILTIN_LEVELS.len(), InputDevice::Mouse).await;
 }
 
 #[tokio::test]
@@ -157,20 +56,94 @@ async fn level_1_is_won_by_touch() {
 }
 
 #[tokio::test]
-async fn level_1_is_won_by_typing_the_commands() {
+async fn the_tour_of_level_1_is_done_by_typing_the_commands() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let level = &BUILTIN_LEVELS[0];
     let url = server.lesson(level.id);
     let player = Player::open(&browser, &url, InputDevice::Mouse, Theme::Light).await;
-    player.press("#terminal-button").await;
-    let lesson = Lesson::parse(level.file, level.source).unwrap();
-    for (count, written) in lesson.tasks().flat_map(|task| &task.solution).enumerate() {
-        player.page.type_into("#terminal-line", &format!("{}{}", written.step, key::ENTER)).await;
-        player.page.tick_until_found(&format!("{AT_REST}[data-actions='{}']", count + 1)).await;
+    let mut tour = Lesson::parse(level.file, level.source).unwrap();
+    tour.blocks.truncate(tour.challenge().unwrap().0);
+    let twin = lab::Player::test(tour.into());
+    for done in twin.actions().iter().flat_map(|action| &action.steps) {
+        player.make(&Enter(done.step.to_string())).await;
+        assert!(player.has("#terminal-line:focus, #begin").await, "a new task took the focus");
+    }
+    player.page.find("#begin").await;
+    player.page.assert_clean().await;
+}
+
+#[tokio::test]
+async fn a_lost_star_is_explained_and_shown_and_won_in_the_next_try() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let url = server.lesson("a-server-dies");
+    let player = Player::open(&browser, &url, InputDevice::Mouse, Theme::Light).await;
+    let page = &player.page;
+    player.make(&press("#to-challenge")).await;
+    player.begin(&Menu(7001, 0)).await;
+    page.tick_until_text("#challenge .missed", "turned away").await;
+    player.press("#pause").await;
+    player.press("#resume").await;
+    page.tick_until_found(AT_REST).await;
+    assert_eq!(page.audit("challenge").await, Vec::<String>::new());
+
+    for line in ["$ restart 7001", "7001> CLUSTER FAILOVER", "$ kill 7004"] {
+        player.make(&Enter(line.to_owned())).await;
+    }
+    player.begin(&Menu(7004, 0)).await;
+    assert!(!player.has("#result, .star-total, .part .done").await, "the day is not over");
+    player.press("#skip").await;
+    page.wait_for_text("#result:not([data-stars='3'])", "7001").await;
+    assert_eq!(page.audit("result").await, Vec::<String>::new());
+    player.press(".show-moment").await;
+    let stopped = format!("body:has(#result) {}[data-truth=gone]", node(7001));
+    page.find(&stopped).await;
+    let [left, top, _, height] = page.bounding_box(".shop-chart").await;
+    page.click_at((left + 8.0, top + height / 2.0)).await;
+    page.find(&format!("{}[data-truth=running]", node(7001))).await;
+    page.type_into("#day-slider", &RIGHT.repeat(2)).await;
+    page.find(&stopped).await;
+    player.press("#skip").await;
+    player.press("#replay").await;
+    page.tick_until_found(&stopped).await;
+
+    player.make(&press("#retry")).await;
+    page.wait_for_text(".moves", "Stop 7001").await;
+    for line in
+        ["$ kill 7004", "$ restart 7004", "7004> CLUSTER FAILOVER", "$ kill 7001", "$ restart 7001"]
+    {
+        player.make(&Enter(line.to_owned())).await;
     }
     assert!(player.has_won().await);
-    player.page.assert_clean().await;
+
+    // The second click of a series was meant for whatever was there before.
+    page.wait_until_stable().await;
+    let (x, y) = page.center_of(".next").await;
+    for kind in ["mousePressed", "mouseReleased"] {
+        let click = json!({ "type": kind, "x": x, "y": y, "button": "left", "clickCount": 2 });
+        page.cdp("Input.dispatchMouseEvent", click).await;
+    }
+    assert_eq!(page.evaluate("return location.hash;").await, "#lesson=a-server-dies");
+    player.make(&press("#retry")).await;
+    page.wait_for_text(".star-total", "3").await;
+
+    page.goto(&server.lesson(BUILTIN_LEVELS[11].id)).await;
+    for button in ["#to-challenge", "#skip-challenge", ".next"] {
+        page.wait_until_stable().await;
+        player.press(button).await;
+    }
+    page.wait_for_text("#finale", "3 of 36 stars").await;
+    assert_eq!(page.audit("finale").await, Vec::<String>::new());
+    let link = page.evaluate("return document.querySelector('#link').value;").await;
+    page.escape().await;
+    player.press("a.logo").await;
+    page.wait_for_text("[data-key=a-server-dies] .star-row", "★★★").await;
+    page.wait_for_text("#progress", "1 of 12 levels won").await;
+    page.evaluate("localStorage.clear();").await;
+    page.goto(link.as_str().unwrap()).await;
+    page.wait_for_text("#shared-stars", "3 of 36 stars").await;
+    page.assert_clean().await;
 }
 
 #[tokio::test]
@@ -179,16 +152,17 @@ async fn the_number_of_slots_is_chosen_by_keyboard_and_by_dragging_the_grip() {
     let server = FileServer::start().await;
     let url = server.lesson(BUILTIN_LEVELS[0].id);
     let player = Player::open(&browser, &url, InputDevice::Keyboard, Theme::Light).await;
-    player.make(ADD).await;
-    player.make(ADD).await;
+    for gesture in way(0).iter().take_while(|gesture| !matches!(gesture, Slots(_))) {
+        player.make(gesture).await;
+    }
     player.page.tab_to("#slot-grip").await;
     player.page.press(key::DOWN).await;
-    player.page.wait_for_text(".slot-drag text", "5205 slots").await;
+    player.page.wait_for_text(".slot-drag text", "7936 slots").await;
     let (x, y) = player.page.center_of("#slot-grip").await;
-    player.page.drag((x, y), (x + 450.0, y)).await;
-    player.page.wait_for_text(&node(7001), "Drop here: 8 keys").await;
+    player.page.drag((x, y), (x + 300.0, y)).await;
+    player.page.wait_for_text(&node(7001), "Drop here: 9 keys").await;
     let player = Player { device: InputDevice::Mouse, ..player };
-    player.make(Node(7001)).await;
+    player.make(&Menu(7001, 0)).await;
     player.press("#undo").await;
     player.page.find("main.level[data-actions='2']").await;
 }

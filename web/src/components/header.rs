@@ -63,7 +63,10 @@ pub fn Header(props: &Props) -> Html {
         None => t!("Course"),
     };
     let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
-        Some(at) => level_progress(&levels, at, block >= lesson.blocks.len(), props.stars),
+        Some(at) => {
+            let is_over = lesson.challenge().is_none() && block >= lesson.blocks.len();
+            level_progress(&levels, at, is_over || props.stars.is_some(), props.stars)
+        }
         None => progress(lesson, block),
     });
     let is_sandbox = props.open.as_deref() == Some(SANDBOX_KEY) && props.mode != PageMode::Served;
@@ -84,7 +87,7 @@ pub fn Header(props: &Props) -> Html {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
-                <a class="to-course" href={course_page()}>{ place }</a>
+                <span class="to-course">{ place }</span>
                 <span class="lesson-title">{ title }</span>
             </p>
             <div class="progress-bar">{ for bar }</div>

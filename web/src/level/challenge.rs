@@ -9,10 +9,10 @@ use yew::prelude::*;
 
 use super::buttons::Buttons;
 use super::column::Props;
-use super::controls::{Controls, button_label};
+use super::controls::Controls;
 use super::{plan, stars};
 use crate::components::prose::{inline_md, prose};
-use crate::locale::{gap, markup, sentences, t, tn};
+use crate::locale::{gap, markup, t, tn};
 
 /// A challenge that has begun.
 pub struct ChallengeView<'a> {
@@ -45,10 +45,9 @@ impl ChallengeView<'_> {
                     <div class="brief">{ prose(&task.text) }</div>
                     <ul class="goals">{ for goals }</ul>
                 </section>
-                { for choices }
                 { self.next_question() }
-                <p class="how">{ self.instructions() }</p>
                 <Controls task={task.clone()} shown={props.shown.clone()} />
+                { for choices }
                 <p class="buttons level-buttons">
                     if self.is_prepared() {
                         { finish("open-shop", t!("Open the shop")).enabled(is_open).primary(true) }
@@ -113,7 +112,7 @@ impl ChallengeView<'_> {
     }
 
     fn live_goal(&self, at: usize, star: &StarState) -> Html {
-        let value = count(star).filter(|_| star.value != Some(0));
+        let value = self.count(at, star).filter(|_| star.value != Some(0));
         self.goal(at, if star.is_broken { Look::Missed } else { Look::Open }, value)
     }
 
@@ -152,30 +151,24 @@ impl ChallengeView<'_> {
         })
     }
 
-    fn instructions(&self) -> String {
-        let has_menus = self.task.tools.iter().any(|tool| button_label(tool.gesture).is_none());
-        let is_paced = !self.is_prepared() && self.props.shown.scene.shop.is_some();
-        let click = has_menus.then(|| t!("Click a server to see its moves."));
-        sentences(click.into_iter().chain(is_paced.then(|| t!("Time passes only when you move."))))
+    /// The number by which star `at` is judged. It has a unit if the star has several conditions.
+    pub fn count(&self, at: usize, star: &StarState) -> Option<String> {
+        let count = star.value?;
+        Some(match star.measure? {
+            Measure::MostMemory | Measure::MostRequests => format!("{count} %"),
+            Measure::Stopped(_) | Measure::RestartsOf(_) => return None,
+            _ if self.challenge.stars.get(at)?.wanted.len() == 1 => count.to_string(),
+            Measure::Sold => t!("{count} sold", count),
+            Measure::Lost => t!("{count} lost", count),
+            Measure::TurnedAway => t!("{count} turned away", count),
+            Measure::Unconfirmed => t!("{count} unconfirmed", count),
+            Measure::Servers => tn!(count, "{count} server", "{count} servers"),
+            Measure::Moves => tn!(count, "{count} move", "{count} moves"),
+            Measure::SlotsOn(_) => tn!(count, "{count} slot", "{count} slots"),
+            Measure::KeysOn(_) | Measure::MovedKeys => tn!(count, "{count} key", "{count} keys"),
+            _ => return None,
+        })
     }
-}
-
-/// The number by which a star is judged, with its unit.
-pub fn count(star: &StarState) -> Option<String> {
-    let count = star.value?;
-    Some(match star.measure {
-        Some(Measure::Sold) => t!("{count} sold", count),
-        Some(Measure::Lost) => t!("{count} lost", count),
-        Some(Measure::TurnedAway) => t!("{count} turned away", count),
-        Some(Measure::MostMemory | Measure::MostRequests) => format!("{count} %"),
-        Some(Measure::SlotsOn(_)) => tn!(count, "{count} slot", "{count} slots"),
-        Some(Measure::KeysOn(_) | Measure::MovedKeys) => tn!(count, "{count} key", "{count} keys"),
-        Some(Measure::Moves | Measure::Servers | Measure::Redirects | Measure::Unconfirmed) => {
-            count.to_string()
-        }
-        // Any other number would be a riddle beside the author's words.
-        _ => return None,
-    })
 }
 
 /// The state of a star in its row.

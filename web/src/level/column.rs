@@ -148,7 +148,7 @@ fn after_tour(props: &Props, phase: Phase, buttons: &Buttons, is_student: bool) 
     html! {
         <div class="after-tour">
             <h2>{ plain(&lesson.front.title) }</h2>
-            { tour::folded(lesson, tour) }
+            { tour::folded(props, tour) }
             { match view {
                 Some(view) => match &view.state.result {
                     Some(score) => view.result(score, closing),

@@ -1,10 +1,9 @@
 //! The buttons and text fields of the current task.
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use hashslot_core::lesson::{Control, Gesture, Task};
-use hashslot_lesson::format::{CommandForm, Move};
+use hashslot_lesson::format::Move;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -72,18 +71,17 @@ pub fn Controls(props: &Props) -> Html {
     let fields = task.controls.iter().filter(|control| control.is_field);
     html! {
         <>
-            if !buttons.is_empty() {
-                <p class="choices">{ for buttons.into_iter().enumerate().map(button) }</p>
-            }
-            { for fields.map(field) }
-            if !task.commands.is_empty() {
-                <p class="choices commands">
-                    <button id="type-command" {class} type="button" onclick={on_type}>
-                        { t!("Type a command") }
-                    </button>
-                    if task.challenge.is_some() { { command_names(&task.commands) } }
+            if !buttons.is_empty() || !task.commands.is_empty() {
+                <p class="choices">
+                    { for buttons.into_iter().enumerate().map(button) }
+                    if !task.commands.is_empty() {
+                        <button id="type-command" {class} type="button" onclick={on_type}>
+                            { t!("Type a command") }
+                        </button>
+                    }
                 </p>
             }
+            { for fields.map(field) }
         </>
     }
 }
@@ -97,19 +95,6 @@ pub fn button_label(gesture: Gesture) -> Option<String> {
         Gesture::Wait => t!("Wait"),
         _ => return None,
     })
-}
-
-/// Renders the names of the commands, without their arguments.
-fn command_names(forms: &[CommandForm]) -> Html {
-    let name = |form: &CommandForm| {
-        let words = form.words.iter().map_while(|choices| match &choices[..] {
-            [word] if word.bytes().all(|byte| byte.is_ascii_uppercase()) => Some(word.as_str()),
-            _ => None,
-        });
-        words.collect::<Vec<_>>().join(" ")
-    };
-    let names: BTreeSet<String> = forms.iter().map(name).filter(|name| !name.is_empty()).collect();
-    names.into_iter().map(|name| html! { <code>{ name }</code> }).collect()
 }
 
 fn lines(control: &Control, text: &str) -> Vec<String> {

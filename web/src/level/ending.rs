@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use super::buttons::Buttons;
 use super::column::{Props, texts};
+use super::stars::STARS;
 use super::tour;
 use crate::class::HandInButton;
 use crate::course::{self, Part};
@@ -14,11 +15,20 @@ use crate::locale::{course_page, plain, t};
 use crate::model::{Action, Sheet};
 use crate::navigation::start_again;
 
-/// Renders the prose from block `first` on.
+/// Renders the prose from block `first` on. It tells the solution, so it is folded until the
+/// learner has all stars.
 pub fn closing(props: &Props, first: usize, is_student: bool) -> Html {
+    let text = texts(&props.lesson.blocks[first..]);
     html! {
         <div class="lesson-block" id="the-end">
-            { texts(&props.lesson.blocks[first..]) }
+            if props.level.challenge.as_ref().is_some_and(|state| state.best == STARS) {
+                { text }
+            } else if first < props.lesson.blocks.len() {
+                <details class="lesson-block">
+                    <summary>{ t!("Tell me the idea of this level") }</summary>
+                    { text }
+                </details>
+            }
             if is_student { <p><HandInButton /></p> }
         </div>
     }

@@ -3,7 +3,7 @@
 use hashslot_lesson::level::{ChallengeRequest, Score, StarState};
 use yew::prelude::*;
 
-use super::challenge::{ChallengeView, Look, count};
+use super::challenge::{ChallengeView, Look};
 use super::stars::{self, STARS};
 use super::{ending, plan};
 use crate::components::mention;
@@ -22,7 +22,7 @@ impl ChallengeView<'_> {
                 (true, 0) => Look::Open,
                 (true, _) => Look::Earned,
             };
-            self.goal(at, look, count(star))
+            self.goal(at, look, self.count(at, star))
         };
         let label = match (is_perfect, self.is_prepared()) {
             (true, _) => t!("Try another way"),

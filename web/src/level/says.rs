@@ -19,6 +19,7 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
         None => step_line(&ran.step),
     };
     let steps: Html = level.ran.iter().map(step).collect();
+    let has_menus = level.offers.iter().any(|offer| offer.node.is_some());
     let is_over = level.challenge.as_ref().is_some_and(|state| state.result.is_some());
     html! {
         <>
@@ -30,6 +31,8 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
                     { markup!("In real life: {steps}", steps = steps) }
                 } else if !level.ran.is_empty() {
                     { markup!("You ran {steps}", steps = steps) }
+                } else if level.challenge.is_some() && has_menus {
+                    { t!("Click a server to see its moves. The clock waits for you.") }
                 }
             </span>
         </>
@@ -52,13 +55,14 @@ pub fn caption(shown: &ViewState) -> Option<String> {
         (false, None) => event,
         (true, None) => (shown.scene.messages.last().and_then(explain_redirect))
             .map(|redirect| render(&redirect))
-            .or_else(|| hashing(shown))
+            .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
             .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))
             .or(event),
     }
 }
 
-/// Explains the slot of a key whose name the learner has typed.
+/// Explains the slot of a key whose name the learner has typed, and names its server. In a
+/// challenge, that is for the learner to find.
 fn hashing(shown: &ViewState) -> Option<String> {
     let [key] = &shown.scene.focus[..] else { return None };
     let owner = owner_in(&shown.stage.ring, key.slot).filter(|_| key.is_asked)?;

@@ -47,11 +47,14 @@ pub fn checklist(props: &Props, hints: usize, client: &LabClient) -> Html {
 }
 
 /// Renders the tour as one line that unfolds to `content`.
-pub fn folded(lesson: &Lesson, content: Html) -> Html {
+pub fn folded(props: &Props, content: Html) -> Html {
+    let Props { lesson, shown, .. } = props;
+    let is_done =
+        blocks(lesson).next_back().is_some_and(|last| shown.lesson.verdicts.contains_key(&last));
     let steps = lesson.blocks.iter().filter(|block| is_item(block)).count();
     html! {
         if steps > 0 {
-            <details class="tour">
+            <details class={classes!("tour", (!is_done).then_some("skipped"))}>
                 <summary>
                     { tn!(steps, "The tour: {count} step", "The tour: {count} steps") }
                 </summary>
@@ -133,15 +136,15 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
             } else if let Some(chosen) = chosen {
                 <p class="said">
                     { markup!("You said: {answer}.", answer = inline_md(&chosen.text)) }{ gap() }
+                    if let Some(feedback) = chosen.feedback.as_ref().filter(|_| is_shown) {
+                        { inline_md(feedback) }{ gap() }
+                    }
                     if right == Some(chosen) {
                         <strong>{ t!("Right!") }</strong>
                     } else if let Some(right) = right {
                         <strong>
                             { markup!("In fact: {answer}.", answer = inline_md(&right.text)) }
                         </strong>
-                    }
-                    if let Some(feedback) = chosen.feedback.as_ref().filter(|_| is_shown) {
-                        { gap() }{ inline_md(feedback) }
                     }
                     if is_shown { { gap() }{ inline_md(&quiz.explanation) } }
                 </p>

@@ -5,12 +5,12 @@ use hashslot_message::{Arg, Message, message};
 use hashslot_node::Health;
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Domain, DomainAction, MachineStep, Port, Step};
-use hashslot_view::{Actor, Milestone, Names, NodeOnStage, ProcessStatus, describe_event};
+use hashslot_view::{Actor, Milestone, Names, ProcessStatus, describe_event};
 
 use crate::{ViewState, Workspace};
 
 /// The simulated time for which the sentence about an event stays during playback.
-const AGE_MAX: SimDuration = SimDuration::from_secs(4);
+const AGE_MAX: SimDuration = SimDuration::from_secs(5);
 
 impl Workspace {
     /// The sentence about the latest event or, at the end of the run, about the last action.
@@ -21,26 +21,25 @@ impl Workspace {
         let events = trace.at(action.span.0)..shown.until;
         let marks = shown.marks.iter().rev().filter(|mark| events.contains(&mark.position));
         let actor = |at| describe_event(trace, at, self.origin(), &names).map(|event| event.actor);
+        let running =
+            || shown.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
         if shown.is_caught_up {
-            if is_down(&shown.stage.nodes) {
+            if running().all(|node| node.health == Health::Fail) {
                 return Some(message!("The cluster is down."));
             }
             let mut latest = marks.take_while(|mark| mark.moment != Milestone::Step);
             let node = actor(latest.find(|mark| mark.moment == Milestone::Won)?.position)?;
             return Some(message!("{node} has taken over. Most masters voted for it.", node));
         }
+        let is_refusing = running().any(|node| node.health == Health::Fail);
         marks.take_while(|mark| mark.elapsed + AGE_MAX > shown.elapsed).find_map(
             |mark| match &trace.get(mark.position)?.kind {
                 EventKind::Step(step) => of_fault(step),
+                _ if mark.moment == Milestone::Down && !is_refusing => None,
                 _ => of_milestone(mark.moment, &actor(mark.position)?),
             },
         )
     }
-}
-
-fn is_down(nodes: &[NodeOnStage]) -> bool {
-    let mut running = nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
-    running.all(|node| node.health == Health::Fail)
 }
 
 /// The sentence about a step that causes or ends a fault.
@@ -55,7 +54,7 @@ pub(super) fn of_fault(step: &Step) -> Option<Message> {
         Step::Resume(node) => message!("{node} runs again.", node = arg(node)),
         Step::Cut { from, to, .. } => {
             let (one, other) = (from.to_string(), to.to_string());
-            message!("The link between {one} and {other} breaks.", one, other)
+            message!("The link between {one} and {other} is broken.", one, other)
         }
         Step::Partition(_) => message!("The network splits."),
         Step::Heal(_) => message!("The network works again."),
@@ -74,12 +73,10 @@ pub(super) fn of_fault(step: &Step) -> Option<Message> {
 
 fn of_milestone(moment: Milestone, node: &Actor) -> Option<Message> {
     Some(match moment {
-        Milestone::Pfail => message!("{node} gets no answer from another server.", node),
         Milestone::Fail => message!("Most masters agree that this server is gone."),
         Milestone::Down => message!("{node} refuses all keys.", node),
-        Milestone::Up => message!("{node} serves keys again.", node),
         Milestone::Handover => message!("{node} hands its role over.", node),
-        Milestone::Election => message!("{node} asks the masters for their votes.", node),
+        Milestone::Election => message!("The masters vote on {node}.", node),
         Milestone::Won => message!("{node} has enough votes. It is a master now.", node),
         Milestone::Lost => message!("A write that got OK is lost."),
         Milestone::TwoMasters => message!("Two masters now think that they own the same slots."),

@@ -18,14 +18,14 @@ const FRAME_MS: u32 = 100;
 /// The number of frames of a reshard without customers.
 const RESHARD_FRAMES: u64 = 12;
 /// The most frames of a challenge's day, and of any other action.
-const DAY_FRAMES_MAX: u64 = 80;
+const DAY_FRAMES_MAX: u64 = 64;
 const MOVE_FRAMES_MAX: u64 = 36;
 /// The least simulated time between two frames.
 const STRIDE_MIN: SimDuration = SimDuration::from_millis(125);
 /// The display time of a beat while time flows, and the most for all beats of a clip, in ms. With
-/// its frames, a day takes at most 16 s, which leaves a slow computer 4 s for drawing.
+/// its frames, a day takes at most 14 s, which leaves a slow computer 6 s for drawing.
 const HOLD_MS: u32 = 900;
-const HOLDS_MAX_MS: u32 = 8_000;
+const HOLDS_MAX_MS: u32 = 7_500;
 
 /// The part of the run that is played in one go.
 pub(super) struct Clip {
@@ -153,7 +153,7 @@ impl Workspace {
 }
 
 fn is_shown(moment: Milestone) -> bool {
-    !matches!(moment, Milestone::Scheduled | Milestone::Stale | Milestone::Refused)
+    !matches!(moment, Milestone::Scheduled | Milestone::Stale | Milestone::Refused | Milestone::Up)
 }
 
 /// Whether the commands of `action` are shown one by one. One that goes to all servers is not.

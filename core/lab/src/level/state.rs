@@ -165,10 +165,19 @@ impl Workspace {
         if is_set_up {
             shown.now = None;
         }
-        let scene = &mut shown.scene;
-        if is_set_up || !action.is_some_and(Action::has_commands) {
-            let is_client = |party: &Party| matches!(party, Party::Client(_));
-            scene.messages.retain(|sent| !is_client(&sent.from) && !is_client(&sent.to));
+        let (scene, trace) = (&mut shown.scene, self.player.session().trace());
+        // The challenge's hidden steps are part of the action, but come after its span.
+        let own = action.filter(|action| !is_set_up && action.has_commands()).map(|own| own.span);
+        let is_own = |position| {
+            let found = own.zip(trace.get(position));
+            found.is_some_and(|((began, ended), event)| (began..=ended).contains(&event.at))
+        };
+        let is_client = |party: &Party| matches!(party, Party::Client(_));
+        let count = scene.messages.len();
+        scene
+            .messages
+            .retain(|sent| is_own(sent.position) || !is_client(&sent.from) && !is_client(&sent.to));
+        if own.is_none() || count > 0 && scene.messages.is_empty() {
             scene.focus.clear();
         }
         if action.is_some_and(Action::follows_redirects) {

@@ -1,0 +1,216 @@
+//! A player of levels, and the gestures that the solutions in a level's file stand for.
+
+use hashslot_core::lab::{self, BUILTIN_LEVELS};
+use hashslot_core::lesson::{Lesson, Observation, RunnerRequest, Task};
+use hashslot_lesson::format::{Move, Object, Play};
+use hashslot_lesson::level::ChallengeRequest;
+use hashslot_tests::browser::{Browser, InputDevice, Page, Theme, key};
+
+use Gesture::*;
+
+pub const AT_REST: &str = "main.level[data-playing=false]";
+const ITEMS_MAX: usize = 20;
+
+#[derive(Clone, Debug)]
+pub enum Gesture {
+    /// Presses the element with this selector.
+    Press(String),
+    /// Fills in the field of the current task.
+    Type(String),
+    /// Enters a line in the terminal.
+    Enter(String),
+    /// Chooses the item with this index in the menu of a node.
+    Menu(u16, usize),
+    /// Like `Menu`, and then enters a number of slots.
+    Reshard(u16, usize, u32),
+    /// Drags the selected slots to a node.
+    Slots(u16),
+}
+
+pub fn press(selector: &str) -> Gesture {
+    Press(selector.to_owned())
+}
+
+/// The gestures that take the built-in level with this index to three stars.
+pub fn way(index: usize) -> Vec<Gesture> {
+    let level = &BUILTIN_LEVELS[index];
+    let mut twin = lab::Player::new(Lesson::parse(level.file, level.source).unwrap().into());
+    let mut way = Vec::new();
+    loop {
+        if matches!(twin.next(), RunnerRequest::Quiz { .. }) {
+            way.push(press(".current .guess"));
+            twin.answer(Observation::ChosenAll(vec![0])).unwrap();
+        }
+        let (Some(task), block) = (twin.task().cloned(), twin.block()) else {
+            twin.answer(Observation::Seen).unwrap();
+            continue;
+        };
+        if task.challenge.is_some() {
+            way.push(press("#begin"));
+            twin.request(ChallengeRequest::Begin).unwrap();
+        }
+        for written in &task.moves {
+            if twin.block() == block {
+                way.push(gesture_of(&written.what, &task, &twin));
+                twin.play_move(&written.what).unwrap();
+            }
+        }
+        if let Some(state) = twin.challenge() {
+            way.extend(state.result.is_none().then(|| press("#open-shop, #finish")));
+            return way;
+        }
+    }
+}
+
+fn gesture_of(what: &Move, task: &Task, twin: &lab::Player) -> Gesture {
+    let (offers, steps) = (twin.offers(), twin.steps_of(what));
+    let slots = |what: &Move| match what {
+        Move::Gesture(Play { node, object: Object::Slots { target, .. }, .. }) => {
+            node.zip(Some(*target))
+        }
+        _ => None,
+    };
+    match what {
+        Move::Choose { name, option } => Press(format!("input[name={name}][value='{option}']")),
+        Move::Press { text, .. } if !text.is_empty() => Type(text.clone()),
+        Move::Press { label, .. } => {
+            let after = task.controls.iter().rev().position(|button| button.label == *label);
+            Press(format!(".level .choices button:nth-last-child({})", after.unwrap() + 1))
+        }
+        Move::Gesture(play) => {
+            let is_it = |offer: &hashslot_lesson::level::Offer| match slots(what) {
+                Some(pair) => slots(&offer.what) == Some(pair),
+                None => Some(&offer.steps) == steps.as_ref(),
+            };
+            let Some(node) = offers.iter().find(|offer| is_it(offer)).unwrap().node else {
+                return Press(format!(".level [data-gesture='{}']", play.gesture));
+            };
+            let mut items: Vec<_> =
+                offers.iter().filter(|offer| offer.node == Some(node)).collect();
+            items.dedup_by(|one, other| {
+                slots(&one.what).is_some_and(|pair| slots(&other.what) == Some(pair))
+            });
+            let item = items.into_iter().position(is_it).unwrap();
+            match play.object {
+                Object::Slots { target, .. } if task.challenge.is_none() => Slots(target.number()),
+                Object::Slots { count, .. } => Reshard(node.number(), item, count),
+                _ => Menu(node.number(), item),
+            }
+        }
+        Move::Step(_) | Move::Broadcast(_) => Enter(what.to_string()),
+    }
+}
+
+pub struct Player {
+    pub page: Page,
+    pub device: InputDevice,
+}
+
+impl Player {
+    pub async fn open(browser: &Browser, url: &str, device: InputDevice, theme: Theme) -> Player {
+        Player::of(browser.open(url, device.screen(), theme).await, device).await
+    }
+
+    pub async fn of(page: Page, device: InputDevice) -> Player {
+        if device == InputDevice::Touch {
+            page.use_touch(device.screen()).await;
+        }
+        page.find(AT_REST).await;
+        page.evaluate("pageClock.hold();").await;
+        Player { page, device }
+    }
+
+    pub async fn press(&self, selector: &str) {
+        self.page.find(selector).await;
+        match self.device {
+            InputDevice::Mouse => self.page.click(selector).await,
+            InputDevice::Touch => self.page.tap(selector).await,
+            InputDevice::Keyboard => {
+                self.page.tab_to(selector).await;
+                self.page.press(key::ENTER).await;
+            }
+        }
+    }
+
+    async fn drag(&self, from: &str, to: u16) {
+        let (from, to) = (self.page.center_of(from).await, self.page.center_of(&node(to)).await);
+        match self.device {
+            InputDevice::Touch => self.page.swipe(from, to).await,
+            _ => self.page.drag(from, to).await,
+        }
+    }
+
+    async fn choose(&self, port: u16, item: usize) {
+        // The middle of a card can be the button of a tour.
+        let part = if self.device == InputDevice::Keyboard { "" } else { " text" };
+        self.press(&format!("{}{part}", node(port))).await;
+        self.pick(&format!("[role=menuitem]:nth-child({})", item + 1)).await;
+    }
+
+    /// Presses an item of the open menu, in which the arrow keys move the focus.
+    async fn pick(&self, item: &str) {
+        self.page.find(item).await;
+        if self.device != InputDevice::Keyboard {
+            return self.press(item).await;
+        }
+        for _ in 0..ITEMS_MAX {
+            if self.page.has_focus(item).await {
+                return self.page.press(key::ENTER).await;
+            }
+            self.page.press(key::DOWN).await;
+        }
+        panic!("the arrow keys do not reach {item}");
+    }
+
+    /// Makes a gesture, and skips to its result.
+    pub async fn make(&self, gesture: &Gesture) {
+        self.begin(gesture).await;
+        self.page.evaluate("document.querySelector('#skip')?.click();").await;
+        self.page.find(AT_REST).await;
+    }
+
+    /// Makes a gesture, and waits until the level has taken it.
+    pub async fn begin(&self, gesture: &Gesture) {
+        let state =
+            "const { block, actions, phase } = document.querySelector('main.level').dataset;
+            const chosen = [...document.querySelectorAll('.decision :checked')];
+            const state = [block, actions, phase, chosen.map(({ value }) => value)].join();";
+        let before = self.page.evaluate(&format!("{state} return state;")).await;
+        self.page.wait_until_stable().await;
+        let line = |text: &str| format!("{text}{}", key::ENTER);
+        match gesture {
+            Press(selector) => self.press(selector).await,
+            Type(text) => self.page.type_into("#primary", &line(text)).await,
+            Enter(text) => {
+                if !self.has(".with-terminal").await {
+                    self.press("#terminal-button").await;
+                }
+                self.page.type_into("#terminal-line", &line(text)).await;
+            }
+            Menu(port, item) => self.choose(*port, *item).await,
+            Reshard(port, item, count) => {
+                self.choose(*port, *item).await;
+                self.pick("[role=menuitem]:last-child").await;
+                self.page.find("#field-count").await;
+                self.page.evaluate("document.querySelector('#field-count').value = '';").await;
+                self.page.type_into("#field-count", &line(&count.to_string())).await;
+            }
+            Slots(port) if self.device == InputDevice::Keyboard => self.choose(*port, 0).await,
+            Slots(port) => self.drag(".slot-drag .chip", *port).await,
+        }
+        self.page.wait_for_value(&format!("{state} return state !== {before} || null;")).await;
+        self.page.settle().await;
+    }
+
+    pub async fn has(&self, selector: &str) -> bool {
+        self.page.evaluate(&format!("return !!document.querySelector({selector:?});")).await == true
+    }
+
+    pub async fn has_won(&self) -> bool {
+        self.has("#result[data-stars='3']").await
+    }
+}
+
+pub fn node(port: u16) -> String {
+    format!("#stage .node[data-port='{port}']")
+}
