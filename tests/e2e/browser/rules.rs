@@ -41,7 +41,7 @@ async fn opened(blocks: &str, screen: Screen) -> Option<(Browser, FileServer, Pa
 async fn a_finger_opens_a_menu_and_taps_a_command_together() {
     let Some((_browser, _server, page)) = opened(TASKS, Screen::PHONE).await else { return };
     page.use_touch(Screen::PHONE).await;
-    page.tap(".node[data-port='7004']").await;
+    page.tap(".node[data-port='7004'] .head").await;
     page.wait_for_text("[role=menuitem]", "Stop process").await;
     page.tap("[role=menuitem]:last-child").await;
     page.find("#recipients [data-sender='7004'][aria-pressed=true]").await;
@@ -61,11 +61,15 @@ async fn a_finger_opens_a_menu_and_taps_a_command_together() {
 }
 
 #[tokio::test]
-async fn tab_completes_a_command_and_the_next_task_leaves_the_focus_in_the_terminal() {
+async fn a_marked_button_acts_tab_completes_and_the_terminal_keeps_the_focus() {
     let Some((_browser, _server, page)) = opened(TASKS, Screen::DESKTOP).await else { return };
-    page.click("[data-sender='7004']").await;
-    page.type_into("#terminal-line", &["c", " ", " ", key::ENTER].join(key::TAB)).await;
-    page.wait_for_text(".entered", "7004> CLUSTER REPLICATE <id 7000>").await;
+    page.click(".tone-call").await;
+    page.tick_until_found("main[data-actions='1'][data-playing=false]").await;
+    page.click("#undo").await;
+    page.find("main[data-actions='0']").await;
+    page.click("#terminal-button").await;
+    page.type_into("#terminal-line", &["c", " ", " 7000\n"].join(key::TAB)).await;
+    page.wait_for_text("#terminal-log", "7004> CLUSTER REPLICATE <id 7000>").await;
     page.tick_until_found("main input").await;
     page.wait_until_stable().await;
     assert!(page.has_focus("#terminal-line").await);

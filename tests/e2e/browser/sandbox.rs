@@ -175,8 +175,9 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
     page.tick_until_found("#work[data-state=settled]").await;
     user.act(user.choose(7000, &["Start a server outside the cluster"])).await;
     user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
-    user.act(user.choose(7006, &["Take over"])).await;
-    page.tick_until_found("#stage .node[data-port='7006'][data-role=master]").await;
+    user.act(user.choose(7000, &["Add a replica"])).await;
+    user.act(user.choose(7007, &["Take over"])).await;
+    page.tick_until_found("#stage .node[data-port='7007'][data-role=master]").await;
     page.assert_clean().await;
 }
 

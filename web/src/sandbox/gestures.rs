@@ -6,6 +6,7 @@ use std::net::{Ipv4Addr, SocketAddrV4};
 use hashslot_core::base::{Slot, SlotRange, push_quoted};
 use hashslot_core::lab::incident::{Contact, KnownNode};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
+use hashslot_lesson::level::gesture_lines::{self, manage};
 
 use crate::incident;
 use crate::lab::ViewState;
@@ -77,17 +78,9 @@ impl<'a> Nodes<'a> {
         format!("$ redis-cli {} {command}", self.server(node))
     }
 
-    /// Starts an empty node. If the nodes have IP addresses of their own, it gets the next one.
-    pub fn add(self) -> String {
-        let node = self.free_port();
-        let addresses = self.0.ports.iter().map(|&port| self.address(port));
-        match addresses.filter(|address| !address.ip().is_loopback()).max() {
-            Some(last) => {
-                let ip = Ipv4Addr::from_bits(last.ip().to_bits() + 1);
-                format!("$ add node {node} at {ip}:{}", last.port())
-            }
-            None => format!("$ add node {node}"),
-        }
+    /// The line that starts an empty node, and that node's address.
+    pub fn start(self) -> (String, SocketAddrV4) {
+        gesture_lines::start(self.free_port(), self.0.ports.iter().map(|&port| self.address(port)))
     }
 
     /// The address of a member other than `except`, through which redis-cli finds the cluster.
@@ -107,7 +100,7 @@ impl<'a> Nodes<'a> {
     }
 
     pub fn join(self, node: u16) -> Option<String> {
-        Some(manage(&format!("add-node {} {}", self.address(node), self.seed(None)?)))
+        Some(gesture_lines::join(self.seed(None)?, self.address(node), None))
     }
 
     fn free_port(self) -> u16 {
@@ -118,21 +111,19 @@ impl<'a> Nodes<'a> {
     /// Starts a node. If there is a cluster, the node joins it without slots.
     pub fn add_server(self) -> Vec<String> {
         let has_cluster = !self.owners().is_empty() || incident::open_in(self.0).is_some();
-        let join = self.join(self.free_port()).filter(|_| has_cluster);
+        let (start, new) = self.start();
+        let seed = self.seed(None).filter(|_| has_cluster);
+        let join = seed.map(|seed| gesture_lines::join(seed, new, None));
         // Where time stands still, the others would not know the node when Balance is pressed.
         let does_time_run = self.0.sandbox.is_some() || live_status(self.0).is_some();
         let wait = (join.is_some() && !does_time_run).then(|| "$ run 5s".to_owned());
-        [self.add()].into_iter().chain(join).chain(wait).collect()
+        [start].into_iter().chain(join).chain(wait).collect()
     }
 
     /// Starts a node, and lets it join as a replica of `master`.
     pub fn add_replica(self, master: u16) -> Vec<String> {
-        vec![self.add(), self.join_as_replica(self.free_port(), master)]
-    }
-
-    fn join_as_replica(self, node: u16, master: u16) -> String {
-        let (new, known) = (self.address(node), self.address(master));
-        manage(&format!("add-node {new} {known} --cluster-slave --cluster-master-id <id {master}>"))
+        let (start, new) = self.start();
+        vec![start, gesture_lines::join(self.address(master), new, Some(master))]
     }
 
     /// Sets a slot to IMPORTING and MIGRATING.
@@ -143,22 +134,10 @@ impl<'a> Nodes<'a> {
         ]
     }
 
-    /// Migrates one key. `key` is quoted already.
-    pub fn move_key(self, key: &str, source: u16, target: u16) -> String {
-        let target = self.address(target);
-        format!("{source}> MIGRATE {} {} {key} 0 5000", target.ip(), target.port())
-    }
-
-    /// Assigns an open slot to its target, which must learn it first.
-    pub fn hand_over(self, slot: Slot, source: u16, target: u16) -> Vec<String> {
-        [target, source]
-            .map(|node| format!("{node}> CLUSTER SETSLOT {slot} NODE <id {target}>"))
-            .into()
-    }
-
     /// The names of the machines, sorted.
     pub fn machines(self) -> BTreeSet<&'a String> {
-        self.0.scene.locations.iter().filter_map(|location| location.machine.as_ref()).collect()
+        let used = self.0.scene.locations.iter().filter_map(|location| location.machine.as_ref());
+        used.chain(&self.0.scene.empty_machines).collect()
     }
 
     pub fn new_machine(self) -> String {
@@ -168,15 +147,8 @@ impl<'a> Nodes<'a> {
 
     /// Puts a node on a machine. One that runs on another is shut down, and started there.
     pub fn place(self, node: u16, machine: &str) -> Vec<String> {
-        let place = format!("$ place {node} on {machine}");
         let is_placed = self.0.scene.location(node).is_some_and(|at| at.machine.is_some());
-        match is_placed && self.find(node).is_some() {
-            true => {
-                let (stop, start) = (format!("$ terminate {node}"), format!("$ restart {node}"));
-                vec![stop, "$ run 200ms".to_owned(), place, start]
-            }
-            false => vec![place],
-        }
+        gesture_lines::place(node, machine, is_placed && self.find(node).is_some())
     }
 
     /// Reads a key from one node, without following a redirect.
@@ -192,32 +164,27 @@ impl<'a> Nodes<'a> {
                 self.send(node, &format!("REPLICAOF {} {}", master.ip(), master.port()))
             }
             (true, false) => self.send(node, &format!("CLUSTER REPLICATE <id {master}>")),
-            (true, true) => self.join_as_replica(node, master),
+            (true, true) => {
+                gesture_lines::join(self.address(master), self.address(node), Some(master))
+            }
         }
     }
 
     /// Moves the lowest `count` slots of `source`.
     pub fn reshard(self, source: &str, target: &str, count: &str) -> Option<String> {
-        Some(manage(&format!(
-            "reshard {} --cluster-from <id {source}> --cluster-to <id {target}> --cluster-slots \
-             {count} --cluster-yes",
-            self.seed(None)?
-        )))
+        Some(gesture_lines::reshard(self.seed(None)?, source, target, count))
     }
 
     pub fn rebalance(self) -> Option<String> {
-        Some(manage(&format!("rebalance {} --cluster-use-empty-masters", self.seed(None)?)))
+        self.seed(None).map(gesture_lines::rebalance)
     }
 
     pub fn drain(self, node: u16) -> Option<String> {
-        Some(manage(&format!(
-            "rebalance {} --cluster-weight <id {node}>=0",
-            self.seed(Some(node))?
-        )))
+        Some(gesture_lines::drain(self.seed(Some(node))?, node))
     }
 
     pub fn remove(self, node: u16) -> Option<String> {
-        Some(manage(&format!("del-node {} <id {node}>", self.seed(Some(node))?)))
+        Some(gesture_lines::remove(self.seed(Some(node))?, node))
     }
 
     pub fn fix(self) -> Option<String> {
@@ -258,10 +225,6 @@ fn doubt(node: &KnownNode) -> (u8, usize) {
         Some(_) => 2,
     };
     (contact, node.surprises.len())
-}
-
-fn manage(arguments: &str) -> String {
-    format!("$ redis-cli --cluster {arguments}")
 }
 
 /// Quotes the user's text, so that no part of it is syntax.

@@ -51,11 +51,7 @@ fn perform_in_turn(client: &LabClient, mut lines: VecDeque<String>, on_end: Call
 /// Runs the script lines of one gesture. A level takes them as one action.
 pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
     match Activity::of(shown) {
-        Activity::Level(_) => {
-            let handle = client.clone();
-            let request = RequestKind::Level(LevelRequest::Act(lines.clone()));
-            client.act_then(request, move |answer| echo(&handle, lines, answer));
-        }
+        Activity::Level(_) => perform_in_level(client, lines),
         Activity::Incident(incident) if incident.is_open() => {
             client.dispatch(Action::Terminal(TerminalInput::Run { node: None, lines }));
         }
@@ -69,6 +65,12 @@ pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
             perform_in_turn(client, lines.into(), Callback::noop());
         }
     }
+}
+
+pub fn perform_in_level(client: &LabClient, lines: Vec<String>) {
+    let handle = client.clone();
+    let request = RequestKind::Level(LevelRequest::Act(lines.clone()));
+    client.act_then(request, move |answer| echo(&handle, lines, answer));
 }
 
 fn is_manager(line: &str) -> bool {

@@ -10,6 +10,7 @@
 
 mod challenge;
 mod day;
+pub mod gesture_lines;
 mod offers;
 mod operator;
 mod rest;

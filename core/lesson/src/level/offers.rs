@@ -7,6 +7,7 @@ use hashslot_sim::step::{ClientName, Port, Step};
 use hashslot_view::is_stranger;
 use serde::{Deserialize, Serialize};
 
+use super::gesture_lines;
 use super::operator::Operator;
 use crate::format::{EVERY_NODE, Gesture, GestureTool, Move, Object, Play, Recipient, Task};
 
@@ -238,14 +239,13 @@ impl Board<'_> {
             })?;
         let keys = node.keyspace().keys_in_slot(slot, u64::MAX);
         if gesture == Gesture::HandOver {
-            let lines =
-                [target, port].map(|to| format!("{to}> CLUSTER SETSLOT {slot} NODE <id {target}>"));
+            let lines = gesture_lines::hand_over(slot, port.number(), target.number());
             let is_offered = keys.is_empty() || self.task.challenge.is_some();
-            return is_offered.then(|| vec![(Object::None, lines.into())]);
+            return is_offered.then(|| vec![(Object::None, lines)]);
         }
-        let to = self.world.addr_of(target)?;
+        let to = self.operator().address(target)?;
         let migrate = |key: String| {
-            let line = format!("{port}> MIGRATE {} {} {key} 0 5000", to.ip, to.port);
+            let line = gesture_lines::move_key(&key, port.number(), to);
             (Object::Key(key), vec![line])
         };
         Some(keys.iter().rev().take(KEYS_MAX).map(|key| migrate(quote_arg(key))).collect())

@@ -1,20 +1,17 @@
 //! The nodes of a world by their roles, and the command lines that administer them.
 
 use std::collections::BTreeSet;
-use std::net::{Ipv4Addr, SocketAddrV4};
+use std::net::SocketAddrV4;
 
-use hashslot_base::{NodeId, SimDuration, Slot};
+use hashslot_base::{NodeId, Slot};
 use hashslot_node::Node;
 use hashslot_sim::World;
 use hashslot_sim::actor::Process;
 use hashslot_sim::step::{Name, Port};
 use hashslot_view::is_stranger;
 
+use super::gesture_lines;
 use crate::format::SlotRole;
-
-/// The time allowed for a node to exit on SIGTERM. A master first waits for its replicas' offsets.
-pub(super) const SHUTDOWN_WAIT: SimDuration = SimDuration::from_millis(500);
-const MANAGE: &str = "$ redis-cli --cluster";
 
 #[derive(Clone, Copy)]
 pub(super) struct Operator<'a>(pub &'a World);
@@ -72,7 +69,7 @@ impl<'a> Operator<'a> {
         self.0.servers().map(|(_, port, _)| port)
     }
 
-    fn address(self, node: Port) -> Option<SocketAddrV4> {
+    pub fn address(self, node: Port) -> Option<SocketAddrV4> {
         self.0.addr_of(node).map(|addr| SocketAddrV4::new(addr.ip, addr.port))
     }
 
@@ -88,41 +85,29 @@ impl<'a> Operator<'a> {
     pub fn add(self, master: Option<Port>) -> Option<Vec<String>> {
         let node = Port::new(self.ports().max()?.number() + 1)?;
         let addresses = self.ports().filter_map(|port| self.address(port));
-        let own = addresses.filter(|address| !address.ip().is_loopback()).max().map(|last| {
-            SocketAddrV4::new(Ipv4Addr::from_bits(last.ip().to_bits().wrapping_add(1)), last.port())
-        });
-        let at = own.map(|address| format!(" at {address}")).unwrap_or_default();
-        let mut lines = vec![format!("$ add node {node}{at}")];
+        let (start, address) = gesture_lines::start(node.number(), addresses);
+        let mut lines = vec![start];
         let beside = master.and_then(|master| self.0.placement().machine_of(master));
         let machine = beside.or(self.machines().pop_first());
         lines.extend(machine.map(|machine| format!("$ place {node} on {}", machine.as_str())));
-        let address = own.unwrap_or(SocketAddrV4::new(Ipv4Addr::LOCALHOST, node.number()));
-        let role =
-            master.map(|master| format!(" --cluster-slave --cluster-master-id <id {master}>"));
-        let (seed, role) = (self.seed(None)?, role.unwrap_or_default());
-        lines.push(format!("{MANAGE} add-node {address} {seed}{role}"));
+        lines.push(gesture_lines::join(self.seed(None)?, address, master.map(Port::number)));
         Some(lines)
     }
 
     pub fn reshard(self, source: Port, target: Port, count: u32) -> Option<String> {
-        Some(format!(
-            "{MANAGE} reshard {} --cluster-from <id {source}> --cluster-to <id {target}> \
-             --cluster-slots {count} --cluster-yes",
-            self.seed(None)?
-        ))
+        Some(gesture_lines::reshard(self.seed(None)?, source, target, count))
     }
 
     pub fn rebalance(self) -> Option<String> {
-        Some(format!("{MANAGE} rebalance {} --cluster-use-empty-masters", self.seed(None)?))
+        self.seed(None).map(gesture_lines::rebalance)
     }
 
     pub fn drain(self, node: Port) -> Option<String> {
-        let seed = self.seed(Some(node))?;
-        Some(format!("{MANAGE} rebalance {seed} --cluster-weight <id {node}>=0"))
+        Some(gesture_lines::drain(self.seed(Some(node))?, node.number()))
     }
 
     pub fn remove(self, node: Port) -> Option<String> {
-        Some(format!("{MANAGE} del-node {} <id {node}>", self.seed(Some(node))?))
+        Some(gesture_lines::remove(self.seed(Some(node))?, node.number()))
     }
 
     pub fn cut_off(self, node: Port) -> String {
@@ -132,11 +117,6 @@ impl<'a> Operator<'a> {
 
     /// Puts a running node on a machine. One that is on another is shut down, and started there.
     pub fn place(self, node: Port, machine: &str) -> Vec<String> {
-        let place = format!("$ place {node} on {machine}");
-        if self.0.placement().machine_of(node).is_none() {
-            return vec![place];
-        }
-        let (stop, start) = (format!("$ terminate {node}"), format!("$ restart {node}"));
-        vec![stop, format!("$ run {SHUTDOWN_WAIT}"), place, start]
+        gesture_lines::place(node.number(), machine, self.0.placement().machine_of(node).is_some())
     }
 }

@@ -6,7 +6,8 @@ use hashslot_node::spec_of;
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_store::Flags;
 
-use super::operator::{Operator, SHUTDOWN_WAIT};
+use super::gesture_lines::SHUTDOWN_WAIT;
+use super::operator::Operator;
 use super::{Action, ActionKind, Board};
 use crate::format::{Gesture, is_free_step};
 use crate::{Refusal, refusal};

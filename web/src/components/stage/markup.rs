@@ -17,12 +17,20 @@ use super::fonts::BrowserFonts;
 /// same address, which only a `static` guarantees.
 static ATTRIBUTE_NAMES: &[&str] = Attribute::NAMES;
 
+/// The part of a node's card that was activated, with the node's port.
+#[derive(Clone, Copy)]
+pub enum Hit {
+    Card(u16),
+    /// The button with which a tour names the next move.
+    Invitation(u16),
+}
+
 /// The handlers for the interactive parts of a tree.
 #[derive(Default)]
 pub struct Handlers {
-    /// Gets the port of a card that is clicked, or on which Enter or Space is pressed. Unchanged
+    /// Gets the part of a card that is clicked, or on which Enter or Space is pressed. Unchanged
     /// cards are skipped only while this is the same callback.
-    pub on_node: Option<Callback<u16>>,
+    pub on_node: Option<Callback<Hit>>,
     /// Gets the change of the placement panel's checkbox.
     pub on_virtual_nodes: Option<Callback<Event>>,
 }
@@ -75,19 +83,25 @@ pub fn label(text: &str, size: f64, at: Point) -> Html {
 #[derive(Properties, PartialEq)]
 struct NodeProps {
     card: NodeCard,
-    on_open: Option<Callback<u16>>,
+    on_open: Option<Callback<Hit>>,
 }
 
 /// The card of a node. As a component, it is drawn again only when it changes.
 #[component]
 fn Node(NodeProps { card, on_open }: &NodeProps) -> Html {
     let (port, on_open) = (card.port, on_open.clone().unwrap_or_default());
-    let on_click = on_open.reform(move |_: MouseEvent| port);
+    let on_click = on_open.reform(move |event: MouseEvent| {
+        let target = event.target_dyn_into::<web_sys::Element>();
+        match target.and_then(|target| target.closest(".tone-call").ok()?) {
+            Some(_) => Hit::Invitation(port),
+            None => Hit::Card(port),
+        }
+    });
     let on_key = Callback::from(move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             event.stop_propagation();
-            on_open.emit(port);
+            on_open.emit(Hit::Card(port));
         }
     });
     let mut tag = Handlers::default().tag(card.button(&BrowserFonts));

@@ -1,7 +1,7 @@
 //! The stage's open context menu: builds its items and performs the chosen action.
 //!
-//! A click on a node opens its menu in every activity, and never acts by itself. The menu leads to
-//! the node's links, so that links need no tab stops of their own.
+//! A click on a node opens its menu in every activity; only a labelled button acts. The menu leads
+//! to the node's links, so that links need no tab stops of their own.
 
 use std::rc::Rc;
 

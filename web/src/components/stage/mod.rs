@@ -46,10 +46,11 @@ use crate::lab_client::use_lab_client;
 use crate::locale::t;
 use crate::model::{Activity, Pace, Playback};
 use crate::polling::live_status;
+use crate::sandbox::perform_in_level;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
 pub use hashslot_stage::duration;
-use markup::Handlers;
+use markup::{Handlers, Hit};
 pub use measure::use_size;
 pub use menu_items::MenuKind;
 pub use menus::OpenMenu;
@@ -121,11 +122,15 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
-    let on_node = use_callback((), {
-        let (open, chosen) = (open.setter(), chosen.setter());
-        move |port: u16, ()| {
+    let on_node = use_callback(offers.clone(), {
+        let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
+        move |hit: Hit, offers| {
+            let (Hit::Card(port) | Hit::Invitation(port)) = hit;
             chosen.set(Some(port));
-            open.set(Some(MenuKind::Node(port)));
+            match (hit, offers.as_ref().and_then(|offers| offers.only_move(port))) {
+                (Hit::Invitation(_), Some(lines)) => perform_in_level(&client, lines),
+                _ => open.set(Some(MenuKind::Node(port))),
+            }
         }
     });
     let can_place = |shown: &Rc<ViewState>| match &offers {
@@ -183,6 +188,7 @@ pub fn StagePanel(props: &Props) -> Html {
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
             aria-label={t!("Stage")} ref={root}>
+            <Canvas sky={(*sky).clone()} size={layout.size} />
             <svg id="stage" class={classes!(drawing.class, placing)}
                 onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
                 onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
@@ -190,7 +196,6 @@ pub fn StagePanel(props: &Props) -> Html {
                 aria-label={drawing.description} onkeydown={on_arrow_key(layout)}>
                 { handlers.html(drawing.content) }
             </svg>
-            <Canvas sky={(*sky).clone()} size={layout.size} />
             if offers.as_ref().is_some_and(|offers| offers.can_move_slots)
                 || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty()
             {

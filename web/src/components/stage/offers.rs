@@ -1,5 +1,7 @@
 //! The moves that a level offers on the nodes, as menu items. The lab decides which they are.
 
+use std::collections::BTreeSet;
+
 use hashslot_core::base::{SLOT_COUNT, Slot, quote_arg};
 use hashslot_core::lesson::Gesture;
 use hashslot_lesson::format::{Move, Object, Play};
@@ -61,17 +63,35 @@ impl Offers {
         self.nodes.iter().find(|(known, _)| *known == port).map_or(&[], |(_, items)| items)
     }
 
+    /// The items of a node that run at once, with their lines.
+    fn moves(&self, port: u16) -> impl Iterator<Item = (&Item, &Vec<String>)> {
+        self.of_node(port).iter().filter_map(|item| match &item.action {
+            MenuAction::Lines(lines) => Some((item, lines)),
+            _ => None,
+        })
+    }
+
+    /// The lines of a node's move, if it has only one.
+    pub fn only_move(&self, port: u16) -> Option<Vec<String>> {
+        let mut moves = self.moves(port);
+        moves.next().filter(|_| moves.next().is_none()).map(|(_, lines)| lines.clone())
+    }
+
     /// The parts of the offers that the picture shows.
     pub fn overlay(&self) -> LevelOverlay {
-        let invitation = |&(port, ref items): &(u16, Vec<Item>)| {
-            let mut moves = items.iter().filter(|item| matches!(item.action, MenuAction::Lines(_)));
+        let invitation = |&(port, _): &(u16, Vec<Item>)| {
+            let mut moves = self.moves(port).map(|(item, _)| item);
             let (label, short) = match (moves.next()?, moves.next()) {
                 (only, None) => (only.text.clone(), only.short.clone()),
-                _ => (message!("Choose ..."), Some(message!("Choose"))),
+                _ => (message!("Choose a move ..."), Some(message!("Choose"))),
             };
             Some(Invitation { port, label, short })
         };
         let nodes = self.nodes.iter().filter(|_| self.is_guided && !self.can_place);
+        // All nodes of a machine offer its switch, but one button is enough.
+        let mut seen = BTreeSet::new();
+        let nodes =
+            nodes.filter(|(port, _)| self.only_move(*port).is_none_or(|lines| seen.insert(lines)));
         let invitations = nodes.filter_map(invitation).collect();
         LevelOverlay { hides_slots: self.hides_slots, invitations }
     }

@@ -4,6 +4,7 @@ use hashslot_core::lesson::Gesture;
 use hashslot_core::view::scene::{KeyChip, KeyState, OpenSlot};
 use hashslot_core::view::{ProcessStatus, RoleOnStage};
 use hashslot_lesson::format::Object;
+use hashslot_lesson::level::gesture_lines;
 use hashslot_message::{Arg, Message, message};
 
 use super::gesture_items::{self, simple};
@@ -88,7 +89,7 @@ pub fn of_cluster(shown: &ViewState) -> Vec<Item> {
         items.extend(balance.and_then(|step| simple(Gesture::Balance, step)));
     }
     if has_slots {
-        items.push(line(message!("Start a server outside the cluster"), nodes.add()));
+        items.push(line(message!("Start a server outside the cluster"), nodes.start().0));
     }
     items
 }
@@ -149,7 +150,7 @@ fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let mut keys: Vec<_> = stored_keys(shown, port).filter(|key| key.slot == open.slot).collect();
     keys.sort_by_key(|key| key.order);
     let migrate = |key: &KeyChip| {
-        let step = Nodes(shown).move_key(&key.name, port, target);
+        let step = gesture_lines::move_key(&key.name, port, Nodes(shown).address(target));
         gesture_items::of(Gesture::MoveKey, &Object::Key(key.name.clone()), vec![step])
     };
     keys.into_iter().filter_map(migrate).collect()
@@ -161,7 +162,7 @@ fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
     let (open, target) = migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
     let has_hidden_keys =
         shown.scene.node(port)?.keys.count > stored_keys(shown, port).count() as u64;
-    whole(Gesture::HandOver, Nodes(shown).hand_over(open.slot, port, target))
+    whole(Gesture::HandOver, gesture_lines::hand_over(open.slot, port, target))
         .filter(|_| !has_hidden_keys)
 }
 

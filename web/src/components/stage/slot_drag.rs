@@ -1,8 +1,8 @@
 //! Dragging slots from the bar to another master.
 //!
-//! The press chooses the last slot, and sliding along the bar changes it. In a level, the
-//! selection stays, and a press on it keeps it. Elsewhere, a click without a drag opens the form,
-//! as the node's menu does.
+//! The press chooses the last slot, and sliding along the bar changes it. In a level, that only
+//! selects: a move counts there, so the learner sees the slots before dragging them. Elsewhere, a
+//! click without a drag opens the form, as the node's menu does.
 
 use std::rc::Rc;
 
@@ -51,11 +51,18 @@ struct Drag {
     last: Slot,
     /// Whether sliding along the bar changes `last`.
     is_resizing: bool,
+    /// Whether the slots can be dropped on a master.
+    can_drop: bool,
 }
 
 impl Drag {
     fn begin(props: &Props, at: Point) -> Option<Drag> {
-        let pressed = snapped(&props.shown, &props.layout, at.x)?;
+        let mut firsts = props.shown.stage.nodes.iter().filter_map(|node| node.slots.first());
+        let is_near = |range: &&SlotRange| {
+            (at.x - end_x(&props.layout, range.first) - DRAG_MIN / 2.0).abs() < DRAG_MIN
+        };
+        let grip = firsts.find(is_near).map(|range| range.first);
+        let pressed = grip.or_else(|| snapped(&props.shown, &props.layout, at.x))?;
         let is_on_grip =
             |last: &Slot| (at.x - end_x(&props.layout, *last)).abs() < GRIP_WIDTH / 2.0;
         let is_inside = |last: &Slot| {
@@ -63,13 +70,20 @@ impl Drag {
         };
         let kept = props.selected.filter(|last| is_on_grip(last) || is_inside(last));
         let is_resizing = kept.as_ref().is_none_or(is_on_grip);
-        Some(Drag { start: at, at, last: kept.unwrap_or(pressed), is_resizing })
+        let can_drop = kept.is_some() || props.shown.level.is_none();
+        Some(Drag { start: at, at, last: kept.unwrap_or(pressed), is_resizing, can_drop })
+    }
+
+    /// Whether a release would drop the slots. In a level, the grip must have left the bar.
+    fn is_lifted(self, shown: &ViewState) -> bool {
+        let is_on_bar = (self.at.y - self.start.y).abs() < HANDLE_HEIGHT / 2.0;
+        self.can_drop && !(self.is_resizing && is_on_bar && shown.level.is_some())
     }
 
     fn moved(self, shown: &ViewState, layout: &Layout, at: Point) -> Drag {
         let owner = |slot| owner_in(&shown.stage.ring, slot);
-        let is_sliding =
-            self.is_resizing && (at.y - self.start.y).abs() < layout.bar.height() / 2.0;
+        let reach = if self.can_drop { layout.bar.height() / 2.0 } else { HANDLE_HEIGHT };
+        let is_sliding = self.is_resizing && (at.y - self.start.y).abs() < reach;
         let last = snapped(shown, layout, at.x)
             .filter(|&slot| is_sliding && owner(slot) == owner(self.last));
         Drag { at, last: last.unwrap_or(self.last), ..self }
@@ -110,7 +124,7 @@ pub fn SlotDrag(props: &Props) -> Html {
         let (drag, root, props) = (drag.clone(), root.clone(), copy());
         move |event: PointerEvent| {
             let Props { shown, layout, on_select, .. } = &props;
-            let Some(Drag { start, last, .. }) = *drag else { return };
+            let Some(ended @ Drag { start, last, .. }) = *drag else { return };
             drag.set(None);
             let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
             let (end, count) = (pointer_in(&root, &event), slot_count(&ranges));
@@ -118,7 +132,10 @@ pub fn SlotDrag(props: &Props) -> Html {
                 Nodes(shown).reshard(&source.to_string(), &target.to_string(), &count.to_string())
             };
             let is_click = start.distance(end) < DRAG_MIN;
-            match target(shown, layout, source, end).filter(|_| !is_click).and_then(reshard) {
+            match target(shown, layout, source, end)
+                .filter(|_| ended.is_lifted(shown) && !is_click)
+                .and_then(reshard)
+            {
                 Some(line) => perform(&client, line),
                 None if shown.level.is_some() => on_select.emit(last),
                 None if is_click => {
@@ -138,16 +155,20 @@ pub fn SlotDrag(props: &Props) -> Html {
     };
     let (bar, size) = (layout.bar, layout.size);
     let handle = Rect::around(bar.centre(), bar.width(), bar.height().max(HANDLE_HEIGHT));
-    let last =
-        drag.map(|drag| drag.last).or(*selected).or_else(|| snapped(shown, layout, (*hover)?.x));
+    let last = drag
+        .map(|drag| drag.last)
+        .or(*selected)
+        .or_else(|| Some(Drag::begin(props, (*hover)?)?.last));
     let pointer = drag.map(|drag| drag.at).or(hover.filter(|_| selected.is_none()));
+    let is_dragged = drag.is_some_and(|drag| drag.is_lifted(shown));
     html! {
         <svg class="slot-drag" ref={root} aria-hidden={selected.is_none().to_string()}
             viewBox={format!("0 0 {} {}", size.width, size.height)}>
-            { for last.and_then(|last| feedback(props, last, pointer, drag.is_some())) }
+            { for last.and_then(|last| feedback(props, last, pointer, is_dragged)) }
             <g id="slot-handle" {onpointerdown} {onpointermove} {onpointerup}
                 onpointerleave={forget.clone()} onpointercancel={forget}>
                 { rect("handle", handle, 0.0) }
+                if selected.is_none() && drag.is_none() { { resting_grips(props) } }
                 { for last.filter(|_| selected.is_some()).map(|last| grip(props, last)) }
             </g>
         </svg>
@@ -199,6 +220,16 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
             { label(&text, font, centre) }
         </g>
     })
+}
+
+/// Draws a grip at the first slots of each master, to show that the bar can be dragged.
+fn resting_grips(Props { shown, layout, .. }: &Props) -> Html {
+    let grip = |range: &SlotRange| {
+        let x = layout.slot_x(range.first.number().into()) + DRAG_MIN / 2.0;
+        let centre = Point::new(x, layout.bar.centre().y);
+        rect("grip", Rect::around(centre, DRAG_MIN, layout.bar.height() + 8.0), 4.0)
+    };
+    shown.stage.nodes.iter().filter_map(|node| node.slots.first()).map(grip).collect()
 }
 
 /// Renders the end of the selection as a slider, which the arrow keys move.

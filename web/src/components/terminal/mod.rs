@@ -103,7 +103,7 @@ pub fn Terminal(props: &Props) -> Html {
         <section class={classes!("terminal", (!commands.is_empty()).then_some("for-task"))}
             id="terminal" aria-label={t!("Terminal")}>
             <header>
-                if commands.is_empty() {
+                if shown.level.is_none() {
                     { recipients::list(shown, &screen.sender, &on_sender) }
                 } else {
                     { recipients::buttons(shown, commands, &screen.sender, &on_sender) }
@@ -152,10 +152,10 @@ fn use_task(
     let (screen, client, is_narrow) = (screen.clone(), client.clone(), use_is_narrow());
     let level = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
     let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
-    let first_port = props.shown.as_ref().and_then(|shown| shown.ports.first().copied());
-    let sender = commands.first().zip(first_port).map(|(form, port)| recipients::of(form, port));
     let open = props.source.as_deref().zip(props.shown.as_deref());
     let task = open.and_then(|(lesson, shown)| current_task(lesson, shown));
+    let port = task.and_then(recipients::named_by).or_else(|| open?.1.ports.first().copied());
+    let sender = commands.first().zip(port).map(|(form, port)| recipients::of(form, port));
     let must_type = task.is_some_and(|task| task.tools.is_empty() && task.controls.is_empty());
     let known = use_mut_ref(|| None);
     use_effect_with((cluster, sender, must_type), move |(cluster, sender, _)| {
@@ -164,11 +164,7 @@ fn use_task(
         if is_new {
             screen.dispatch(ScreenAction::Clear);
         }
-        let is_chosen =
-            matches!((sender, &screen.sender), (Some(Sender::Node(_)), Sender::Node(_)));
-        if is_new || !is_chosen {
-            screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
-        }
+        screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
         if sender.is_some() && must_type && !is_narrow {
             client.dispatch(Action::ShowTerminal(true));
         } else if is_new || sender.is_none() && (is_narrow || is_challenge) {

@@ -1,6 +1,7 @@
 //! The controls that choose where the terminal's lines go.
 
-use hashslot_lesson::format::{CommandForm, Recipient};
+use hashslot_lesson::format::{CommandForm, Recipient, Task};
+use hashslot_sim::step::{ClientName, Step};
 use hashslot_view::Actor;
 use yew::prelude::*;
 
@@ -15,6 +16,14 @@ pub fn of(form: &CommandForm, port: u16) -> Sender {
         Recipient::Chosen => Sender::Node(port),
         Recipient::All => Sender::All,
         Recipient::Cli => Sender::Follow,
+    }
+}
+
+/// The node that a task of the tour tells the learner to ask. A challenge gives nothing away.
+pub fn named_by(task: &Task) -> Option<u16> {
+    match task.solution.first().filter(|_| task.challenge.is_none())?.step {
+        Step::Command { client: ClientName::Node(port), .. } => Some(port.number()),
+        _ => None,
     }
 }
 
@@ -56,7 +65,10 @@ pub fn buttons(
     on_choose: &Callback<Sender>,
 ) -> Html {
     let groups = [(Sender::All, t!("all servers")), (Sender::Follow, t!("the cluster"))];
-    let is_offered = |sender: &Sender| commands.iter().any(|form| of(form, 0) == *sender);
+    let is_offered = |sender: &Sender| match commands {
+        [] => *sender == Sender::Follow,
+        _ => commands.iter().any(|form| of(form, 0) == *sender),
+    };
     let groups = groups.into_iter().filter(|(sender, _)| is_offered(sender));
     let nodes = shown.ports.iter().map(|&port| (Sender::Node(port), port.to_string()));
     let button = |(sender, text): (Sender, String)| {
