@@ -8,7 +8,7 @@ use hashslot_message::{Message, message};
 use hashslot_node::Health;
 use hashslot_sim::World;
 use hashslot_sim::requests::{self, Identity, Loss, Refusal, Sales};
-use hashslot_sim::step::Port;
+use hashslot_sim::step::{Port, ReadFrom};
 use serde::{Deserialize, Serialize};
 
 use crate::clients::refusal_label;
@@ -34,6 +34,8 @@ pub struct Shop {
     pub total: Tally,
     /// Whether orders are confirmed by WAIT, so that they can stay unconfirmed.
     pub uses_wait: bool,
+    /// Whether customers read from replicas too.
+    pub uses_replicas: bool,
     /// The outcomes over time.
     pub chart: Chart,
     /// An even sample of the requests that ended within `window`, oldest first.
@@ -183,6 +185,7 @@ pub(crate) fn of(world: &World, stage: &Stage) -> Option<Shop> {
         },
         total: Tally::of(sales.total()),
         uses_wait: settings.is_some_and(|settings| settings.wait_replicas > 0),
+        uses_replicas: settings.is_some_and(|settings| settings.reads == ReadFrom::Replicas),
         chart: began.map(|began| chart(world, began, ends)).unwrap_or_default(),
         visits: latest.iter().step_by(stride).rev().map(visit).collect(),
         window,

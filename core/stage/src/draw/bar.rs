@@ -6,7 +6,8 @@ use hashslot_view::scene::{KeyFocus, MessageKind, MigrationPhase};
 use hashslot_view::{ProcessStatus, SlotArc, owner_in};
 
 use super::shapes::{circle, decorative, group, path, rect, text};
-use crate::geometry::{Point, Rect, px};
+use super::shop::lane_x;
+use crate::geometry::{Point, Rect, Route, px};
 use crate::layout::labels::Labels;
 use crate::markup::{Attribute, Element, Markup};
 use crate::units::slots_name;
@@ -29,12 +30,12 @@ pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
             .child(rect("run", layout.bar, 5.0))
             .child(is_clear.then(|| text(&question, Font::Bold, size, centre, "middle")));
     }
-    let has_funnels = layout.is_one_band && !layout.has_zones && ring.len() <= FUNNELS_MAX;
+    let is_tangled = is_tangled(sources, layout);
     let width = |arc: &&SlotArc| arc.slots.last.number() - arc.slots.first.number();
     let mut arcs: Vec<&SlotArc> = ring.iter().collect();
     // Narrow ranges are drawn last, on top of their neighbours.
     arcs.sort_by_key(|arc| std::cmp::Reverse(width(arc)));
-    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, labels, arc, has_funnels));
+    let runs = arcs.into_iter().map(|arc| slot_range(sources, layout, labels, arc, is_tangled));
     let dot = |slot: &Slot| {
         let hue = owner_in(ring, *slot).and_then(|owner| layout.hue(owner));
         circle(&["dot", hue_class(hue)], above_bar(layout, *slot), 4.5)
@@ -56,7 +57,7 @@ fn slot_range(
     layout: &Layout,
     labels: &Labels,
     arc: &SlotArc,
-    has_funnel: bool,
+    is_tangled: bool,
 ) -> Element {
     let (first, last) = (arc.slots.first.number(), arc.slots.last.number());
     let (left, right) = (layout.slot_x(first.into()), layout.slot_x(u32::from(last) + 1));
@@ -67,19 +68,7 @@ fn slot_range(
     );
     let owner = arc.owner.and_then(|owner| sources.node(owner));
     let is_down = owner.is_some_and(|node| sources.truth_of(node) == Some(ProcessStatus::Gone));
-    let (range, size) = (format!("{first}\u{2013}{last}"), layout.metrics.font - 0.5);
-    let [long, short] = match owner {
-        None => [message!("slots {range}: no owner", range), message!("{range}: no owner", range)],
-        Some(_) if sources.hides_owners() => {
-            [message!("your map: {range}", range), Message::verbatim(&range)]
-        }
-        Some(_) if is_down => [
-            message!("slots {range}: owner is down", range),
-            message!("{range}: owner is down", range),
-        ],
-        Some(_) => [message!("slots {range}", range), Message::verbatim(&range)],
-    };
-    let wordings = [sources.render(&long), sources.render(&short), range];
+    let (wordings, size) = (wordings(sources, arc, is_down, is_tangled), layout.metrics.font - 0.5);
     let class = (owner.is_none() || is_down).then_some("unowned");
     let fitting = || {
         let width = |words: &str| sources.measure.width(Font::Bold, words, size) + 8.0;
@@ -97,25 +86,76 @@ fn slot_range(
     // If arrows cross every position, omit the range's label, unless the label is a warning.
     let label =
         clear.or_else(|| class.and(fitting().next()).map(|(words, _)| (words, area.centre())));
-    let funnel = arc
-        .owner
-        .and_then(|owner| layout.spots.get(&owner))
-        .filter(|spot| has_funnel && spot.row == 0);
-    let funnel = funnel.map(|spot| {
-        let card = spot.area;
-        let corners = [
-            (area.left, area.bottom),
-            (area.right, area.bottom),
-            (card.right - 6.0, card.top),
-            (card.left + 6.0, card.top),
-        ];
-        format!("M{}z", corners.map(|(x, y)| format!("{} {}", px(x), px(y))).join(" "))
-    });
     let hue = hue_class(arc.owner.and_then(|owner| layout.hue(owner)));
     group(&["slots-run", hue, class.unwrap_or_default()])
-        .child(funnel.map(|outline| path(&["funnel"], outline)))
+        .child(funnel(sources, arc, area, is_tangled))
         .child(rect("run", area, 5.0_f64.min(area.width() / 2.0)))
         .child(label.map(|(words, place)| text(words, Font::Bold, size, place, "middle")))
+}
+
+/// Whether the ranges of a level or a shop are not in the order of their owners' cards.
+fn is_tangled(sources: &Sources, layout: &Layout) -> bool {
+    let cards = sources.visible_ring().iter().filter_map(|arc| layout.area(arc.owner?));
+    (sources.level.is_some() || layout.shop.is_some())
+        && (layout.has_zones || !cards.map(|card| card.left).is_sorted())
+}
+
+/// The labels of a range, from long to short.
+fn wordings(sources: &Sources, arc: &SlotArc, is_down: bool, is_tangled: bool) -> [String; 3] {
+    let range = format!("{}\u{2013}{}", arc.slots.first, arc.slots.last);
+    let bare = || Message::verbatim(&range);
+    let wordings = match arc.owner.map(Arg::Node) {
+        None => [
+            message!("slots {range}: no owner", range),
+            message!("{range}: no owner", range),
+            bare(),
+        ],
+        Some(owner) if sources.hides_owners() => [
+            message!("your map: {range} at {owner}", range, owner),
+            message!("{range} at {owner}", range, owner),
+            message!("{node}", node = owner),
+        ],
+        Some(_) if is_down => [
+            message!("slots {range}: owner is down", range),
+            message!("{range}: owner is down", range),
+            bare(),
+        ],
+        Some(owner) if is_tangled => [
+            message!("{range} at {owner}", range, owner),
+            bare(),
+            message!("at {node}", node = owner),
+        ],
+        // On a phone the word would fit into some ranges, and not into their neighbours.
+        Some(_)
+            if sources.is_narrow() && sources.level.is_some() && sources.stage.ring.len() > 2 =>
+        {
+            [bare(), bare(), bare()]
+        }
+        Some(_) => [message!("slots {range}", range), bare(), bare()],
+    };
+    wordings.map(|wording| sources.render(&wording))
+}
+
+/// Connects the `area` of a range to its owner: by a pipe if broad funnels would cross.
+fn funnel(sources: &Sources, arc: &SlotArc, area: Rect, is_tangled: bool) -> Option<Element> {
+    let layout = sources.layout;
+    let has_funnels =
+        layout.is_one_band && !layout.has_zones && sources.visible_ring().len() <= FUNNELS_MAX;
+    let card = layout.spots.get(&arc.owner?).filter(|spot| has_funnels && spot.row == 0)?.area;
+    if is_tangled {
+        let start = Point::new(lane_x(sources, arc.slots), area.bottom);
+        let end = Point::new(start.x.clamp(card.x_at(0.2), card.x_at(0.8)), card.top);
+        let pipe = path(&["pipe"], Route::from(start).descend(end).path());
+        return Some(pipe.with(Attribute::StrokeWidth, px(((end.y - start.y) / 5.0).min(8.0))));
+    }
+    let corners = [
+        (area.left, area.bottom),
+        (area.right, area.bottom),
+        (card.right - 6.0, card.top),
+        (card.left + 6.0, card.top),
+    ];
+    let corners = corners.map(|(x, y)| format!("{} {}", px(x), px(y)));
+    Some(path(&["funnel"], format!("M{}z", corners.join(" "))))
 }
 
 /// A marked slot, with a long and a short label.
@@ -124,7 +164,7 @@ type Pin = (Slot, [Message; 2]);
 /// Marks the slots that are moving, and the slots of the shown command's keys.
 pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
     let (pins, size, measure) = (chosen_pins(sources), layout.metrics.font, sources.measure);
-    for (slot, _) in &pins {
+    for slot in pins.iter().map(|(slot, _)| slot).chain(sources.key_slots) {
         labels.reserve(Rect::around(above_bar(layout, *slot), 8.0, 8.0));
     }
     let pin = |(slot, wordings): &Pin| {
@@ -140,7 +180,9 @@ pub fn pins(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
             let width = measure.width(Font::Bold, &wording, size);
             let beside = [1.0, -1.0].map(|side| head.plus(side * (width / 2.0 + 9.0), -1.0));
             let fits = |at: &Point| (width / 2.0..layout.size.width - width / 2.0).contains(&at.x);
-            let places = beside.into_iter().filter(fits).chain([head.plus(0.0, -size - 6.0)]);
+            let places = beside.into_iter().filter(fits);
+            let raised = places.clone().map(|at| at.plus(0.0, -size - 2.0));
+            let places = places.chain([head.plus(0.0, -size - 6.0)]).chain(raised);
             let area = match is_clear {
                 true => labels.place_clear((width, size + 4.0), places, None),
                 false => labels.place((width, size + 4.0), places),
@@ -176,12 +218,16 @@ fn chosen_pins(sources: &Sources) -> Vec<Pin> {
     });
     let is_exchange = scene.messages.iter().any(|sent| sent.kind == MessageKind::Command);
     let has_keys = sources.level.is_some() || is_exchange && sources.layers.has(Layer::Keys);
-    let keys = scene.focus.iter().filter(|_| has_keys).map(|key| key_pin(key, &scene.focus));
+    let keys = scene.focus.iter().filter(|_| has_keys).map(|key| key_pin(sources, key));
     let shop = scene.shop.as_ref().filter(|_| sources.layout.shop.is_some());
     let hot = shop.and_then(|shop| shop.hot_key.as_ref());
-    let hot = hot.map(|(key, slot)| (*slot, [key, key].map(Message::verbatim)));
+    let hot = hot.and_then(|(key, slot)| {
+        let node = Arg::Node(owner_in(sources.visible_ring(), *slot)?);
+        let label = message!("{key} at {node}", key, node);
+        Some((*slot, [label.clone(), label]))
+    });
     let mut pins: Vec<Pin> = Vec::new();
-    for pin in open.chain(atomic).chain(keys).chain(hot) {
+    for pin in open.chain(atomic).filter(|_| !sources.hides_owners()).chain(keys).chain(hot) {
         if pins.len() < PINS_MAX && pins.iter().all(|(slot, _)| *slot != pin.0) {
             pins.push(pin);
         }
@@ -189,12 +235,14 @@ fn chosen_pins(sources: &Sources) -> Vec<Pin> {
     pins
 }
 
-fn key_pin(focus: &KeyFocus, all: &[KeyFocus]) -> Pin {
+fn key_pin(sources: &Sources, focus: &KeyFocus) -> Pin {
     let (key, slot, crc) = (&focus.name, focus.slot, u32::from(focus.crc));
     let hashed = focus.tag.as_ref().unwrap_or(key);
-    let shares_slot = all.iter().any(|other| other.slot == slot && other.name != *key);
+    let shares_slot =
+        sources.scene.focus.iter().any(|other| other.slot == slot && other.name != *key);
     let long = match &focus.tag {
-        _ if focus.is_asked => {
+        // The caption of a level has the calculation.
+        _ if focus.is_asked && sources.level.is_none() => {
             message!("CRC16({hashed}) = {crc}, mod 16384 = slot {slot}", hashed, crc, slot)
         }
         Some(tag) if shares_slot => {

@@ -42,9 +42,10 @@ fn failover(sources: &Sources) -> Option<(u16, Message)> {
         sources.scene.nodes.iter().filter_map(|node| Some((node.port, node.opinions.candidacy?)))
     };
     let asking = candidates().find_map(|(port, candidacy)| {
-        let Candidacy::Asking { votes, needed, .. } = candidacy else { return None };
+        let Candidacy::Asking { votes, needed: needed @ 1.., .. } = candidacy else { return None };
         let node = Arg::Node(port);
-        let sentence = match needed.checked_sub(votes).filter(|&missing| missing > 0)? {
+        let sentence = match needed.saturating_sub(votes) {
+            0 => message!("{node} has enough votes.", node),
             missing if votes == 0 => plural!(
                 missing,
                 "{node} asks the masters to vote. It needs {count} vote.",
@@ -71,6 +72,11 @@ fn failover(sources: &Sources) -> Option<(u16, Message)> {
     asking.or_else(waiting).or_else(silent)
 }
 
+fn live_voters(sources: &Sources) -> usize {
+    let owners = sources.stage.nodes.iter().filter(|node| !node.slots.is_empty());
+    owners.filter(|node| Detection::of(sources, node).is_none()).count()
+}
+
 fn silence(sources: &Sources, master: &NodeOnStage) -> Option<Message> {
     let node = Arg::Node(master.port);
     let can_take_over = |other: &NodeOnStage| {
@@ -89,6 +95,11 @@ fn silence(sources: &Sources, master: &NodeOnStage) -> Option<Message> {
             node,
             needed = masters / 2 + 1
         ),
+        Detection::Flagged { agree, masters, .. }
+            if 2 * live_voters(sources).max(agree) <= masters =>
+        {
+            message!("{node} has failed. Too few masters with slots are left to vote.", node)
+        }
         Detection::Flagged { .. } if sources.stage.nodes.iter().any(can_take_over) => {
             message!("Most masters say that {node} has failed.", node)
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use hashslot_lesson::format::LookTarget;
 use hashslot_message::{Arg, Message, message, plural};
-use hashslot_view::{Fault, NodeOnStage, RoleOnStage, Stage};
+use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, Stage};
 
 use super::client_card::Client;
 use super::shapes::{decorative, group, path, pill, rect, text};
@@ -61,6 +61,21 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (
     (decorative(arrows), decorative(states.into_iter().flatten()))
 }
 
+/// In a level without a shop, draws a lane from each client to the master that it is connected to.
+pub fn connections(sources: &Sources, layout: &Layout, clients: &[Client]) -> Markup {
+    let is_shown = sources.level.is_some() && layout.shop.is_none() && layout.network.is_none();
+    let lane = |client: &Client| {
+        let card = sources.scene.clients.iter().find(|card| card.name == client.id)?;
+        let node = sources.node(card.node?).filter(|node| node.truth != ProcessStatus::Gone)?;
+        let spot = layout.spots.get(&node.port).filter(|spot| spot.row == 0)?;
+        let route = Route::from(Point::new(client.area.x_at(0.5), client.area.bottom))
+            .descend(Point::new(spot.area.x_at(0.5), layout.bar.top));
+        Some(path(&["road", "connection", hue_class(spot.hue)], route.path()))
+    };
+    let idle = clients.iter().filter(|client| client.cut_from.is_empty());
+    decorative(idle.filter(|_| is_shown && sources.messages.is_empty()).filter_map(lane))
+}
+
 /// Draws the network faults and the links that the lesson highlights. Returns the lines and the
 /// labels separately.
 pub fn faults(
@@ -75,7 +90,7 @@ pub fn faults(
     // The largest side of a partition gets no outline, since it is all the remaining nodes.
     for side in sides.iter().rev().skip(1) {
         let outlines = outlines(layout, side);
-        let label = match layout.is_narrow() {
+        let label = match layout.is_narrow() || sources.level.is_some() {
             true => message!("cut off"),
             false => plural!(
                 stage.nodes.len(),
@@ -114,10 +129,14 @@ fn enclosed(layout: &Layout, client: &Client, side: &[u16]) -> Option<Markup> {
     let is_inside =
         layout.spots.keys().all(|port| side.contains(port) != client.cut_from.contains(port));
     let spots = side.iter().filter(|_| is_inside).filter_map(|port| layout.spots.get(port));
-    let route = routes::to_node(layout, client.area, *spots.min_by_key(|spot| spot.row)?, false);
+    let nearest = *spots.min_by_key(|spot| spot.row)?;
+    let route = routes::to_node(layout, client.area, nearest, false);
     let outline =
         rect("split", client.area.grown(if layout.is_narrow() { 3.0 } else { 6.0 }), 14.0);
-    Some(Markup::List(vec![path(&["corridor"], route.path()).into(), outline]))
+    Some(Markup::List(vec![
+        path(&["corridor", hue_class(nearest.hue)], route.path()).into(),
+        outline,
+    ]))
 }
 
 /// Returns the endpoints and label of each network fault that needs its own line: one not already

@@ -58,6 +58,8 @@ pub struct Routed<'a> {
     /// The arrow's label; `None` if another arrow of the same broadcast carries the label.
     label: Option<String>,
     pub route: Route,
+    /// Whether it is drawn as still on its way: dashed, and without a label.
+    is_pending: bool,
 }
 
 /// Computes each message's arrow path and label. A narrow stage shows only the last two messages.
@@ -68,7 +70,15 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
     let routed = messages.iter().zip(1_u32..).filter_map(|(message, number)| {
         // `MOVED 866 127.0.0.1:7000` becomes `MOVED 866 :7000` where room is short.
         let is_crowded = layout.is_narrow() || messages.len() > 2;
-        let label = sources.render(&message.label);
+        let mut label = sources.render(&message.label);
+        if message.kind == MessageKind::Error
+            && layout.caption.is_some()
+            && sources.caption.is_some()
+        {
+            // The caption has the whole reply, so the error's code is enough.
+            let code = label.find(|letter: char| !letter.is_ascii_uppercase());
+            label.truncate(code.filter(|&length| length >= 3).unwrap_or(label.len()));
+        }
         let label = if is_crowded { label.replace("127.0.0.1:", ":") } else { label };
         let label = Some(match is_exchange && !layout.is_narrow() {
             true => sources.render(&message!("{number} \u{b7} {label}", number, label)),
@@ -83,7 +93,8 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
             }
             (_, from, to) => route(layout, clients, from, to)?,
         };
-        Some(Routed { message, label, route })
+        let is_pending = message.is_uncounted && sources.level.is_some();
+        Some(Routed { message, label: label.filter(|_| !is_pending), route, is_pending })
     });
     let mut routed: Vec<Routed> = routed.collect();
     if layout.is_narrow() {
@@ -121,11 +132,14 @@ pub fn draw(routed: &[Routed], labels: &mut Labels) -> (Markup, Markup) {
     (decorative(routed[skipped..].iter().map(arrow)), decorative(pills))
 }
 
-fn arrow(Routed { message, route, .. }: &Routed) -> Element {
+fn arrow(Routed { message, route, is_pending, .. }: &Routed) -> Element {
     match message.kind {
         MessageKind::Unreachable => keyed_group(message)
             .child(path(&["blocked"], route.path()))
             .child(cross(route.end().plus(0.0, CROSS_RADIUS + 2.0), CROSS_RADIUS)),
+        _ if *is_pending => keyed_group(message)
+            .child(path(&["under-way"], route.path()))
+            .child(path(&["tip"], route.head(9.0))),
         _ => keyed_group(message)
             .child(path(&["line"], route.path()).with(Attribute::PathLength, "1"))
             .child(path(&["tip"], route.head(9.0))),

@@ -62,7 +62,7 @@ impl Picture {
         for card in &cards {
             layout.spots.entry(card.port).and_modify(|spot| spot.area = card.area);
         }
-        let has_clients = sources.layers.has(Layer::Clients);
+        let has_clients = layout.clients.height() > 0.0;
         let clients = if has_clients { client_card::cards(sources) } else { Vec::new() };
         let (shop, lanes) = (ShopCard::of(sources), shop::lanes(sources));
         Picture { layout, shop, lanes, clients, cards, details: details(sources) }
@@ -117,6 +117,7 @@ impl Picture {
         let moving = moves::routed(sources, layout);
         let (network, ports) = network::frame(sources, layout, &mut labels);
         routed.iter().for_each(|message| labels.avoid(&message.route));
+        self.lanes.iter().for_each(|lane| labels.avoid(&lane.route));
         moving.iter().for_each(|(_, route)| labels.avoid(route));
 
         let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
@@ -129,12 +130,15 @@ impl Picture {
         let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
         let details = self.details.iter().map(|card| card.detail(measure));
         let (top, bottom) = labels.vertical_extent(toolbar);
-        let frame_bottom =
-            layout.network.map(|frame| frame.bottom).or(layout.has_zones.then_some(layout.floor));
+        let frame_bottom = layout
+            .network
+            .map(|frame| frame.bottom)
+            .or(layout.has_zones.then_some(layout.floor + 8.0));
         let bottom = bottom.max(frame_bottom.unwrap_or_default());
         let (caption, caption_bottom) = caption::draw(sources, bottom).unzip();
         let content = Markup::List(vec![
             decorative(self.lanes.iter().map(Lane::draw)),
+            links::connections(sources, layout, &self.clients),
             frames.into(),
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hashslot_message::message;
+use hashslot_view::ProcessStatus;
 use hashslot_view::scene::Location;
 
 use super::shapes::{decorative, group, rect, text};
@@ -46,7 +47,13 @@ pub fn frames(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup
         let at = Point::new(area.left + margin + 2.0, area.top + (TITLE_HEIGHT + margin) / 2.0);
         let width = measure.width(Font::Bold, &title, size);
         labels.reserve(Rect::at(at.x, at.y - size, width, 2.0 * size));
-        let frame = group(&["zone", if sources.alarmed.contains(domain) { "alarmed" } else { "" }])
+        let own = locations.iter().filter(|location| !is_foreign(location));
+        let states: Vec<_> =
+            own.filter_map(|location| sources.truth_of(sources.node(location.port)?)).collect();
+        let is_dead =
+            !states.is_empty() && states.iter().all(|&state| state == ProcessStatus::Gone);
+        let alarmed = if sources.alarmed.contains(domain) { "alarmed" } else { "" };
+        let frame = group(&["zone", alarmed, if is_dead { "dead" } else { "" }])
             .with(Attribute::DataZone, id)
             .child(rect("fence", area, 14.0_f64.min(margin * 2.0)))
             .child(text(&title, Font::Bold, size, at, "left"));

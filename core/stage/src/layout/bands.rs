@@ -44,6 +44,8 @@ impl Bands {
         let (mut options, is_narrow) = (plan.options, size.width < NARROW);
         let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
         options.has_shop &= options.is_level || height >= EXTRAS_HEIGHT_MIN;
+        options.has_clients &=
+            !options.has_shop || options.other_clients > 0 || options.has_network;
         let space = Space { options, is_narrow, height, depth: plan.columns.depth() };
         let metrics = space.metrics(size.width / plan.columns.0.len().max(1) as f64);
         let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
@@ -51,8 +53,11 @@ impl Bands {
         let (left, right) = (margin, size.width - margin);
         let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
 
-        let has_lane = options.has_shop || options.has_clients;
-        let longer = if has_lane { (slack * 0.6).min(80.0).floor() } else { 0.0 };
+        let longer = match options.has_shop {
+            true => slack.min(130.0).floor(),
+            false if options.has_clients => (slack * 0.3).floor(),
+            false => 0.0,
+        };
         let top = match (is_narrow, options.is_level) {
             (true, _) => 6.0,
             (false, true) => space.eased(10.0, 22.0),
@@ -90,8 +95,9 @@ impl Space {
         match height {
             _ if is_narrow && is_spacious(120.0, 200.0, 100.0) => Metrics::TOUCH,
             _ if is_narrow || height < 380.0 => Metrics::SMALL,
+            _ if is_spacious(320.0, 300.0, 400.0) => Metrics::GIANT,
             _ if is_spacious(300.0, 340.0, 180.0) => Metrics::HUGE,
-            _ if is_spacious(200.0, 320.0, 140.0) => Metrics::LARGE,
+            _ if is_spacious(200.0, 260.0, 150.0) => Metrics::LARGE,
             _ if height < 600.0 || depth > 2 => Metrics::MEDIUM,
             _ => Metrics::LARGE,
         }
@@ -113,7 +119,7 @@ impl Space {
             return (None, clients);
         }
         let is_beside = options.has_clients
-            && options.has_one_client
+            && options.other_clients <= 1
             && !options.has_network
             && top.width() >= BESIDE_SHOP.1;
         let is_stacked = options.has_clients && !is_beside;
@@ -149,8 +155,11 @@ impl Space {
     /// The area of the nodes, within the `rest` of the stage below the bar.
     fn nodes(&self, rest: Rect, metrics: Metrics) -> Rect {
         if self.options.has_zones {
-            let (above, inset) =
-                if self.is_narrow { (12.0, 3.0) } else { (self.eased(24.0, 52.0), 12.0) };
+            let (above, inset) = if self.is_narrow {
+                (12.0, 3.0)
+            } else {
+                (self.eased(24.0, if self.options.has_shop { 30.0 } else { 52.0 }), 12.0)
+            };
             return Rect { top: rest.top + above + zones::TITLE_HEIGHT, ..rest.grown(-inset) };
         }
         if self.options.has_network {

@@ -91,7 +91,7 @@ impl<'a> Labels<'a> {
     pub fn pill(&mut self, text: &str, route: &Route) -> Option<Pill> {
         let (font, height) = (self.font, self.font + 10.0);
         let (whole, route) = (route, route.widest());
-        let widest = (self.bounds.width() * 0.8).min(380.0);
+        let widest = (self.bounds.width() * 0.8).min((33.0 * font).max(380.0));
         [widest, widest * 0.6].into_iter().find_map(|room| {
             let text = self.measure.fit(Font::Mono, text, font, room - height);
             let width = self.measure.width(Font::Mono, &text, font) + height * 0.8;

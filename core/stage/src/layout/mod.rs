@@ -47,6 +47,7 @@ pub struct Metrics {
 }
 
 impl Metrics {
+    const GIANT: Metrics = Metrics { font: 15.5, header: 54.0, pitch: 38.0, padding: 14.0 };
     const HUGE: Metrics = Metrics { font: 14.5, header: 44.0, pitch: 31.0, padding: 13.0 };
     const LARGE: Metrics = Metrics { font: 13.0, header: 38.0, pitch: 28.0, padding: 11.0 };
     const MEDIUM: Metrics = Metrics { font: 12.0, header: 29.0, pitch: 22.0, padding: 8.0 };
@@ -119,6 +120,7 @@ pub struct Layout {
 
 const NARROW: f64 = 620.0;
 const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
+const LEVEL_CARD_WIDTH_MAX: f64 = 400.0;
 const MASTER_ROWS_MAX: usize = 6;
 const REPLICA_ROWS_MAX: usize = 4;
 /// The maximum rows per card when nodes are grouped by zone; the same for masters and replicas.
@@ -188,8 +190,8 @@ impl Layout {
         let depth = columns.depth();
         let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
         self.gutter = gutter.min(60.0).round();
-        let width =
-            ((room.width() - self.gutter * (count - 1.0)) / count).min(CARD_WIDTHS.1).floor();
+        let widest = if options.is_level { LEVEL_CARD_WIDTH_MAX } else { CARD_WIDTHS.1 };
+        let width = ((room.width() - self.gutter * (count - 1.0)) / count).min(widest).floor();
         let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;
         if width < CARD_WIDTHS.0 || spare < 0.0 {
             return false;

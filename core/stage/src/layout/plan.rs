@@ -103,8 +103,8 @@ pub(super) struct LayoutOptions {
     /// Whether the nodes are drawn inside a container network, with outside clients above it.
     pub has_network: bool,
     pub has_shop: bool,
-    /// Whether there is at most one client card, which then fits beside the shop.
-    pub has_one_client: bool,
+    /// The number of clients that the shop's card does not stand for.
+    pub other_clients: usize,
     /// Whether cards list their keys, and so can use many rows.
     pub has_keys: bool,
     pub is_level: bool,
@@ -141,7 +141,7 @@ impl LayoutPlan {
         let has_card = |client: &&ClientCard| !matches!(client.role, ClientRole::Workload { .. });
         let options = LayoutOptions {
             has_shop: layers.has(Layer::Shop) && (needs.has_shop || scene.shop.is_some()),
-            has_one_client: scene.clients.iter().filter(has_card).count() <= 1,
+            other_clients: scene.clients.iter().filter(has_card).count(),
             has_keys: layers.has(Layer::Keys),
             is_level: needs.is_level,
             has_network,

@@ -25,6 +25,19 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
     route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
 }
 
+/// The route from the bar at `x` to a node: to its top, or through the gutter on its right.
+pub fn from_bar(layout: &Layout, x: f64, node: Placement) -> Route {
+    let route = Route::from(Point::new(x, layout.bar.bottom));
+    if node.row == 0 {
+        return route.descend(Point::new(node.area.x_at(0.5), node.area.top));
+    }
+    let (gutter, edge) = beside(layout, node.area, 1.0);
+    let top = layout.spots.values().map(|spot| spot.area.top).fold(node.area.top, f64::min);
+    route
+        .descend(Point::new(gutter, top))
+        .turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
+}
+
 /// The x coordinate of a node's published-port label: above its card, or the gap beside it.
 pub fn port_x(layout: &Layout, node: Placement) -> f64 {
     match node.row {

@@ -3,6 +3,7 @@
 use hashslot_base::Layer;
 use hashslot_message::{message, plural};
 use hashslot_view::scene::{Candidacy, NodeScene, Vote};
+use hashslot_view::shop::ShopState;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim};
@@ -11,8 +12,12 @@ use crate::{Sources, duration};
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
-    if !sources.layers.has(Layer::Opinions) {
-        rows.extend(Detection::of(sources, node).map(|found| detection(sources, node, found)));
+    let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
+    if !sources.layers.has(Layer::Opinions) && owns_slots {
+        rows.extend(Detection::of(sources, node).map(|found| detection(sources, found)));
+    }
+    let is_over = sources.scene.shop.as_ref().is_some_and(|shop| shop.state == ShopState::Over);
+    if !sources.layers.has(Layer::Opinions) && !is_over {
         rows.extend(scene.opinions.candidacy.into_iter().flat_map(candidacy));
         if let Some(Vote::Granted { to, .. }) = scene.opinions.vote {
             let row = Row::pair(3, message!("voted for"), node_name(to));
@@ -28,6 +33,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         let long = plural!(count, "writes need {count} replica", "writes need {count} replicas");
         let short = plural!(count, "needs {count} replica", "needs {count} replicas");
         rows.push(Row::plain(rank, long).or(short));
+        rows.push(Row::pair(rank, verbatim("max-lag"), time(scene.lag_max)));
     }
     rows.extend(scene.missing_key.as_ref().map(|key| {
         Row::new(Kind::Key("absent"), 2, verbatim(key), Some(verbatim("(nil)"))).toned(Tone::Bad)
@@ -35,11 +41,13 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if sources.layers.has(Layer::Keys) && scene.keys.count == 0 && scene.keys.chips.is_empty() {
         rows.push(Row::plain(20, message!("no keys")));
     }
+    if sources.layers.iter().all(|layer| matches!(layer, Layer::Clients | Layer::Messages)) {
+        rows.push(Row::new(Kind::Key("covered"), 20, message!("keys"), Some(verbatim("?"))));
+    }
     rows
 }
 
-fn detection(sources: &Sources, node: &NodeOnStage, detection: Detection) -> Row {
-    let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
+fn detection(sources: &Sources, detection: Detection) -> Row {
     match detection {
         Detection::Silent { waited, timeout } => {
             let times = match sources.is_narrow() {
@@ -51,8 +59,9 @@ fn detection(sources: &Sources, node: &NodeOnStage, detection: Detection) -> Row
                 .or(message!("silent"))
                 .toned(Tone::Warn)
         }
-        Detection::Flagged { is_failed: true, .. } if !owns_slots => {
-            Row::tag(6, Tone::Plain, message!("marked as failed"))
+        // The reports of masters without slots count too, so the owners alone may be no majority.
+        Detection::Flagged { agree, masters, is_failed: true } if agree <= masters / 2 => {
+            Row::tag(0, Tone::Bad, message!("marked as failed"))
                 .or(message!(context "a node": "failed"))
         }
         Detection::Flagged { agree, masters, is_failed } => {

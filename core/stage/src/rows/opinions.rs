@@ -42,7 +42,12 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         return rows;
     }
     let owner = node.slots.first().and_then(|range| owner_in(&sources.stage.ring, range.first));
-    if let Some(owner) = owner.filter(|&owner| owner != node.port).map(Arg::Node) {
+    let successor = owner.filter(|&owner| owner != node.port);
+    // A level does not warn of the instant in a handover at which both nodes claim the slots.
+    let is_paused =
+        sources.scene.node(node.port).is_some_and(|scene| scene.replication.are_writes_paused);
+    if let Some(owner) = successor.filter(|_| !is_paused || sources.level.is_none()).map(Arg::Node)
+    {
         let row = Row::tag(1, Tone::Bad, message!("same slots as {owner}", owner));
         rows.push(row.or(message!("old master")));
     }
@@ -57,7 +62,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     }
     let is_hidden = sources.cover.is_some_and(|cover| cover.hides_health);
     if node.health == Health::Fail && !node.slots.is_empty() && !is_hidden {
-        let rank = if sources.level.is_some() { 1 } else { 7 };
+        let rank = if sources.level.is_some() && successor.is_none() { 1 } else { 7 };
         rows.push(
             Row::tag(rank, Tone::Bad, message!("refuses all keys")).or(message!("refuses all")),
         );

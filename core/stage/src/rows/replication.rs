@@ -29,9 +29,11 @@ impl LinkState {
         // Hide the lag while the learner is asked to predict a key's value or the reply to WAIT.
         let is_covered = sources.cover_of(node.port).is_some()
             || sources.cover.is_some_and(|cover| cover.hides_links);
+        let is_orphan = sources.node(master).is_some_and(|node| node.truth == ProcessStatus::Gone);
         let down = || (message!("link down"), message!(context "link": "down"), Tone::Bad);
         let (label, word, tone) = match (replication.link?, replication.resync) {
             _ if node.truth == ProcessStatus::Gone => down(),
+            _ if is_orphan && sources.level.is_some() => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
             (Link::Down, _) => down(),
             (Link::Syncing, _) => {

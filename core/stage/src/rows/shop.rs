@@ -20,7 +20,15 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     {
         rows.extend(losses(sales));
         let capacity = shop.capacity.filter(|_| is_alive);
-        rows.extend(capacity.map(|capacity| load(sources, sales.demand, capacity.into())));
+        rows.extend(capacity.map(|capacity| {
+            match shop.state {
+                ShopState::Waiting => {
+                    Row::plain(7, message!("can serve {capacity} a second", capacity))
+                        .or(message!("up to {capacity}/s", capacity))
+                }
+                _ => load(sources, sales.demand, capacity.into()),
+            }
+        }));
         let master = match node.role {
             RoleOnStage::Replica { of } => of,
             _ => Some(node.port),
@@ -50,6 +58,7 @@ fn load(sources: &Sources, demand: u64, capacity: u64) -> Row {
     };
     let (name, tone) = match demand > capacity {
         true => (message!("too busy"), Tone::Bad),
+        false if sources.is_narrow() => (message!("load"), Tone::Own),
         false => (message!("customers"), Tone::Own),
     };
     Row::gauge(4, name, value, (demand, capacity)).or(message!("load")).toned(tone)

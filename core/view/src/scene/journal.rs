@@ -8,6 +8,8 @@ use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Step;
 
+use super::slot_cache::map_in;
+
 /// An index of trace positions, in ascending order, that grows with the trace.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
@@ -16,6 +18,8 @@ pub struct Journal {
     /// The positions of process lifecycle events, and of facts about elections, resyncs and role
     /// changes.
     pub(super) facts: Vec<usize>,
+    /// The positions of the replies to CLUSTER SLOTS.
+    pub(super) slot_maps: Vec<usize>,
     /// Every change of a node's master. Kept when the trace is trimmed.
     pub(super) master_changes: Vec<MasterChange>,
     /// The trace position at which each node first became known to a peer. Kept when the trace is
@@ -41,7 +45,10 @@ impl Journal {
             EventKind::Step(step) if !matches!(**step, Step::Run(_) | Step::RunUntil { .. }) => {
                 self.calls.push(position);
             }
-            EventKind::Client(note) if !is_of_workload(note) => self.calls.push(position),
+            EventKind::Client(note) if !is_of_workload(note) => {
+                self.calls.push(position);
+                self.slot_maps.extend(map_in(event).map(|_| position));
+            }
             EventKind::Life(_) => self.facts.push(position),
             EventKind::Fact(fact) => {
                 if is_indexed(fact) {
@@ -74,7 +81,7 @@ impl Journal {
 
     /// Drops the positions before `start`.
     pub fn trim(&mut self, start: usize) {
-        for positions in [&mut self.calls, &mut self.facts] {
+        for positions in [&mut self.calls, &mut self.facts, &mut self.slot_maps] {
             positions.drain(..positions.partition_point(|&at| at < start));
         }
     }

@@ -40,9 +40,13 @@ pub struct Message {
     #[doc(hidden)]
     #[serde(skip)]
     pub redirect: Option<RedirectReply>,
+    /// Whether it is a vote that its candidate has not counted yet.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_uncounted: bool,
 }
 
-binary_fields!(Message: label, redirect);
+binary_fields!(Message: label, redirect, is_uncounted);
 
 impl Message {
     /// Makes a message that has no [`Message::redirect`].
@@ -52,7 +56,16 @@ impl Message {
         kind: MessageKind,
         label: Label,
     ) -> Self {
-        Message { position, from, to, kind, text: label.english(), label, redirect: None }
+        Message {
+            position,
+            from,
+            to,
+            kind,
+            text: label.english(),
+            label,
+            redirect: None,
+            is_uncounted: false,
+        }
     }
 }
 
@@ -234,11 +247,13 @@ fn unreachable(context: &Context, position: usize, client: ActorId, to: Endpoint
     Message::new(position, (from, node), MessageKind::Unreachable, label)
 }
 
-/// Formats a command with ports in place of node ids.
+/// Formats a command with `<id PORT>` in place of each node id, as one can type it.
 fn request_text(context: &Context, sent: &[Bytes]) -> String {
-    let port = |arg: &Bytes| context.ports.get(NodeId::parse(arg)?);
-    let shown = |arg: &Bytes| port(arg).map_or_else(|| arg.clone(), |port| port.to_string().into());
-    command_text(&sent.iter().take(TEXT_MAX).map(shown).collect::<Vec<_>>())
+    let word = |arg: &Bytes| match NodeId::parse(arg).and_then(|id| context.ports.get(id)) {
+        Some(port) => format!("<id {port}>"),
+        None => command_text(std::slice::from_ref(arg)),
+    };
+    shortened(&sent.iter().take(TEXT_MAX).map(word).collect::<Vec<_>>().join(" "), TEXT_MAX)
 }
 
 fn reply_kind(reply: &Reply) -> MessageKind {
@@ -337,7 +352,14 @@ fn votes(context: &Context, epoch: u64) -> Vec<Message> {
         let from = Party::Node(context.port_of(event.id.owner).filter(|_| granted == epoch)?);
         let to = Party::Node(context.ports.get(to)?);
         let (kind, label) = packets::vote();
-        Some(Message::new(position, (from, to), kind, label))
+        let voter = context.world.server(event.id.owner)?.node.id();
+        let counts_it = |(at, later): &(usize, &Event)| {
+            *at > position
+                && matches!(&later.kind, EventKind::Fact(fact)
+                if matches!(**fact, Fact::VoteReceived { from, .. } if from == voter))
+        };
+        let is_uncounted = !context.history.facts.iter().any(counts_it);
+        Some(Message { is_uncounted, ..Message::new(position, (from, to), kind, label) })
     };
     context.history.facts.iter().filter_map(vote).collect()
 }

@@ -135,9 +135,13 @@ pub struct NodeScene {
     #[doc(hidden)]
     #[serde(skip)]
     pub replicas_min: u64,
+    /// The node's `min-replicas-max-lag`.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub lag_max: SimDuration,
 }
 
-binary_fields!(NodeScene: missing_key, replicas_min);
+binary_fields!(NodeScene: missing_key, replicas_min, lag_max);
 
 /// The largest cluster for which per-node layers are computed; larger ones have no room to display
 /// them.
@@ -196,7 +200,7 @@ pub fn scene(
         messages: messages::of(&context),
         locations: machines::of(&context),
         moves: moves::of(&context),
-        fetched_map: slot_cache::fetched(&context),
+        fetched_map: slot_cache::fetched(&context, moments.journal()),
         shop: shop::of(world, stage),
         empty_machines: world.placement().vacant().map(ToString::to_string).collect(),
         lost_writes: followed.lost.iter().map(|write| write.position).collect(),
@@ -226,6 +230,7 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             wrong_addresses: addresses::wrong(context, &subject),
             requests: requests::of(subject.port, &counts, &hot_ports),
             missing_key: keys::missing(context, &subject),
+            lag_max: SimDuration::from_secs(server.node.config().min_replicas_max_lag_s),
             replicas_min: server.node.config().min_replicas_to_write,
             keys,
         }

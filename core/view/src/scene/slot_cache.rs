@@ -1,17 +1,16 @@
 //! A cluster-aware client's slot map, compared with the current owners of the slots.
 
-use std::net::Ipv4Addr;
-
 use hashslot_base::{ActorId, Slot, SlotRange, slot_of_key};
 use hashslot_node::Service;
 use hashslot_sim::client::slot_cache::{CachedRange, SlotCache};
-use hashslot_sim::client::{Client, ClientNote, Endpoint, Redirect};
-use hashslot_sim::event::EventKind;
+use hashslot_sim::client::{Client, ClientNote, Redirect};
+use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::network::paths::AddrLookup;
 use serde::{Deserialize, Serialize};
 
 use super::Context;
 use super::clients::{PROMPT, card_name};
+use super::journal::Journal;
 use crate::SlotArc;
 
 /// The entry of a client's slot map that its last command with a key has used.
@@ -61,17 +60,24 @@ pub(super) fn entry(context: &Context, actor: ActorId, client: &Client) -> Optio
     Some(MapEntry { slot, redirect })
 }
 
+/// The slot map that a client receives in `event`, if that is a reply to CLUSTER SLOTS.
+pub(super) fn map_in(event: &Event) -> Option<SlotCache> {
+    let EventKind::Client(note) = &event.kind else { return None };
+    let ClientNote::Answered { node, reply, .. } = &**note else { return None };
+    SlotCache::from_reply(reply, *node).filter(|map| !map.is_empty())
+}
+
 /// The map in the last reply to CLUSTER SLOTS at a prompt.
-pub(super) fn fetched(context: &Context) -> Vec<SlotArc> {
-    let calls = context.history.calls.iter().rev().filter(|call| call.is(&["cluster", "slots"]));
-    let map = calls.filter(|call| card_name(context, call.client) == PROMPT).find_map(|call| {
-        let map =
-            SlotCache::from_reply(call.success()?, Endpoint::new(Ipv4Addr::LOCALHOST, call.node))?;
-        let arc = |run: &CachedRange| SlotArc {
-            slots: run.slots,
-            owner: Some(context.port_at(run.by, call.at)),
-        };
-        Some(map.runs().iter().map(arc).collect())
-    });
+pub(super) fn fetched(context: &Context, journal: &Journal) -> Vec<SlotArc> {
+    let past = journal.slot_maps.iter().rev().filter(|&&at| at < context.history.until);
+    let mut replies = past.filter_map(|&at| context.history.trace.get(at));
+    let map =
+        replies.find(|event| card_name(context, event.id.owner) == PROMPT).and_then(|event| {
+            let arc = |run: &CachedRange| SlotArc {
+                slots: run.slots,
+                owner: Some(context.port_at(run.by, event.at)),
+            };
+            Some(map_in(event)?.runs().iter().map(arc).collect())
+        });
     map.unwrap_or_default()
 }

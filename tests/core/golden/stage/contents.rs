@@ -19,9 +19,11 @@ pub fn trials() -> Vec<Trial> {
     named![
         the_shop_shows_each_phase_of_an_outage,
         lost_orders_are_counted_charted_and_named,
+        reads_from_replicas_get_a_lane,
         a_workload_opens_the_shop,
         a_level_shows_each_step_of_a_vote,
         the_learners_map_stays_until_it_is_fetched_again,
+        the_key_to_ask_for_has_a_pin,
         a_missing_key_is_drawn_as_nil,
         a_client_is_drawn_on_its_side_of_a_partition,
         an_empty_machine_stays,
@@ -141,6 +143,14 @@ fn lost_orders_are_counted_charted_and_named() {
     assert_eq!((chart.step * (first as u64 + 1)).millis() / 1_000, 2, "it was sold after the cut");
 }
 
+fn reads_from_replicas_get_a_lane() {
+    let lines =
+        ["> SET lamp 1", "$ run 2s", "$ shop order GET lamp", "$ shop open 30/s", "$ run 2s"];
+    let mut run = Run::of("layers: shop", &lines);
+    assert_eq!(run.count("shop-lane"), 3);
+    assert_eq!(run.then(&["$ shop reads replicas", "$ run 3s"]).count("shop-lane"), 4);
+}
+
 fn a_workload_opens_the_shop() {
     let mut run = Run::of("", &["> SET foo 1"]);
     assert_eq!(run.count("Your shop"), 0);
@@ -163,18 +173,24 @@ fn a_level_shows_each_step_of_a_vote() {
 }
 
 fn the_learners_map_stays_until_it_is_fetched_again() {
-    let handover =
-        ["7001> CLUSTER SETSLOT 0 NODE <id 7001>", "7000> CLUSTER SETSLOT 0 NODE <id 7001>"];
-    let keys = format!("tools: stop\nhide: slots\nbutton: Move\n  {}", handover.join("\n  "));
+    // Its commands are more than a scene reads of the history.
+    let reshard = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+                   --cluster-to <id 7001> --cluster-slots 400 --cluster-yes";
+    let keys = format!("tools: stop\nhide: slots\nbutton: Move\n  {reshard}");
     let mut run = Run::level("layers: clients", &keys);
     run.assert_says(&["who owns which slots?"]);
     run.act(&["7001> CLUSTER SLOTS"]);
-    run.act(&handover);
+    run.act(&[reshard]);
     run.act(&["7002> PING"]);
     run.assert_says(&["your map: 0\u{2013}5460"]);
     assert!(!run.texts().iter().any(|text| text.ends_with(" slots")), "a card tells its slots");
     run.act(&["7001> CLUSTER SLOTS"]);
-    run.assert_says(&["your map: 1\u{2013}5460"]);
+    run.assert_says(&["your map: 400\u{2013}5460"]);
+}
+
+fn the_key_to_ask_for_has_a_pin() {
+    let keys = "tools: ask, stop\nhide: slots\nwhen: GET foo answers \"1\"";
+    Run::level("layers: clients", keys).assert_says(&["foo is in slot 12182"]);
 }
 
 fn a_missing_key_is_drawn_as_nil() {
@@ -191,7 +207,7 @@ fn a_client_is_drawn_on_its_side_of_a_partition() {
     ];
     let run = Run::of("layers: clients", &lines);
     run.assert_says(&["ann", "cut off with 7001", "bob", "connected to 7004"]);
-    assert_eq!((run.count("\"split\""), run.count("\"corridor\"")), (2, 1));
+    assert_eq!((run.count("\"split\""), run.count("corridor")), (2, 1));
 }
 
 fn an_empty_machine_stays() {

@@ -1,8 +1,10 @@
-//! Checks the frames of each level: those of its tour, and of a challenge that is lost and won.
+//! Checks the frames of each level: those of its tour, and of its challenge when it is lost.
+//! The slow tier also plays the solution.
 
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{Player, RequestKind};
 use hashslot_core::lesson::{Observation, RunnerRequest};
+use hashslot_core_tests::seeds;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::format::{Move, WrittenMove};
 use hashslot_lesson::level::ChallengeRequest;
@@ -38,8 +40,10 @@ fn is_legible(file: &LessonFile) {
             _ => game.player.answer(Observation::Seen).unwrap(),
         }
     }
+    let count = seeds::count_by_tier(1, 2) as usize;
     let ways = [&challenge.wrong[0].moves, &task.moves];
-    for (start, moves) in [ChallengeRequest::Begin, ChallengeRequest::Restart].into_iter().zip(ways)
+    for (start, moves) in
+        [ChallengeRequest::Begin, ChallengeRequest::Restart].into_iter().zip(ways).take(count)
     {
         game.player.request(start).unwrap();
         game.request(start);

@@ -1,4 +1,4 @@
-//! The canvas above the stage, on which messages and customers move.
+//! The canvas behind the picture, on which messages and customers move.
 //!
 //! Moving SVG elements would lay the picture out anew in every frame, so dots are painted. Frames
 //! are requested only while something moves.
@@ -83,9 +83,12 @@ impl Animator {
         for lane in lanes {
             let own = || before.iter().filter(|sprite| is_continued && sprite.is_in(lane));
             let from_ms = if own().next().is_some() { now_ms } else { f64::MIN };
-            all.extend(own().filter(|sprite| sprite.start_ms < now_ms).cloned());
+            let mut queue =
+                Vec::from_iter(own().filter(|sprite| sprite.start_ms < now_ms).cloned());
             let next = sprites::customers(lane, window, now_ms, UPDATE_MS).into_iter();
-            all.extend(next.filter(|sprite| sprite.start_ms >= from_ms));
+            queue.extend(next.filter(|sprite| sprite.start_ms >= from_ms));
+            sprites::thin_out(&mut queue, lane);
+            all.extend(queue);
         }
         self.0.loop_end_ms.set(now_ms + LOOP_MS);
         if !(all.is_empty() && before.is_empty()) {

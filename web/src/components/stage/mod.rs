@@ -115,7 +115,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, last_slot));
     let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
         LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
-            .with_survival_panel(has_verdict)
+            .with_survival_panel(has_verdict || has_machines && !is_challenge)
     });
     let layout = use_memo(plan.zip(size), |inputs| {
         inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))

@@ -109,6 +109,18 @@ pub fn customers(lane: &Lane, window: SimDuration, now_ms: f64, lead_ms: f64) ->
     rounds.flat_map(|round| lane.visits.iter().map(move |visit| sprite(visit, round))).collect()
 }
 
+/// Drops the customers who would overlap the one before them in `lane`. A refusal is never dropped
+/// in favour of a sale.
+pub fn thin_out(customers: &mut Vec<Sprite>, lane: &Lane) {
+    let gap_ms = CUSTOMER_MS / lane.room() as f64;
+    let is_sold = |sprite: &Sprite| {
+        matches!(sprite.kind, SpriteKind::Customer { outcome: Outcome::Sold, .. })
+    };
+    customers.dedup_by(|next, last| {
+        next.start_ms - last.start_ms < gap_ms && (is_sold(next) || !is_sold(last))
+    });
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,20 +1,22 @@
-//! The lanes from the shop to each master's slots, with a mark for each recent request.
+//! The lanes from the shop to each range of slots, with a mark for each recent request.
 
+use hashslot_base::{Slot, SlotRange};
 use hashslot_view::shop::{Outcome, ShopState, Visit};
-use hashslot_view::{RoleOnStage, SlotArc, owner_in};
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use crate::draw::shapes::{group, path};
 use crate::geometry::{Point, Route, px};
+use crate::layout::routes;
 use crate::markup::{Attribute, Element};
-use crate::{Sources, hue_class};
+use crate::{Density, Sources, hue_class};
 
-/// With more masters than this, neighbours share a lane.
+/// With more ranges than this, neighbours share a lane.
 const LANES_MAX: usize = 12;
 
-/// The way of the requests for one master's slots.
+/// The way of the requests for one range of slots.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lane {
-    /// The path on which the marks travel, from the shop.
+    /// The path on which the marks travel.
     pub route: Route,
     /// The shard colour; see [`hue_class`].
     pub hue: Option<u16>,
@@ -22,14 +24,14 @@ pub struct Lane {
     pub radius: f64,
     /// The latest requests, oldest first.
     pub visits: Vec<Visit>,
-    /// The y coordinate of the shop's lower edge. Client cards may lie between it and `route`.
+    /// The y coordinate at which the lane begins. Client cards may lie between it and `route`.
     top: f64,
     /// Whether the lane carries most of the requests.
     is_crowded: bool,
     is_blocked: bool,
 }
 
-/// The lanes from left to right; none without a shop.
+/// The lanes from left to right, and then their branches; none without a shop.
 pub fn lanes(sources: &Sources) -> Vec<Lane> {
     let layout = sources.layout;
     let Some(card) = layout.shop.filter(|_| layout.network.is_none() && !sources.hides_owners())
@@ -39,17 +41,21 @@ pub fn lanes(sources: &Sources) -> Vec<Lane> {
     let shop = sources.scene.shop.as_ref().filter(|_| sources.cover.is_none());
     let all = shop.map_or(&[][..], |shop| &shop.visits);
     let is_down = shop.is_some_and(|shop| matches!(shop.state, ShopState::Down { .. }));
-    let ends = ends(sources);
-    let groups = ends.chunks(ends.len().div_ceil(LANES_MAX).max(1));
+    let targets = targets(sources);
+    let groups = targets.chunks(targets.len().div_ceil(LANES_MAX).max(1));
     let count = groups.len();
-    let lane = |(index, group): (usize, &[(Option<u16>, Point)])| {
-        let is_here =
-            |visit: &&Visit| group.iter().any(|(port, _)| *port == master_of(sources, visit));
+    let lane_of = |visit| {
+        groups.clone().position(|group| group.iter().any(|target| target.gets(sources, visit)))
+    };
+    let routed: Vec<_> = all.iter().map(|visit| (lane_of(visit), *visit)).collect();
+    let lane = |(index, group): (usize, &[Target])| {
+        let own = routed.iter().filter(|(lane, _)| *lane == Some(index));
         let is_refused = |visit: &Visit| visit.outcome == Outcome::TurnedAway;
-        let mut visits: Vec<Visit> = all.iter().filter(is_here).copied().collect();
+        let mut visits: Vec<Visit> = own.map(|&(_, visit)| visit).collect();
         let is_crowded = count > 2 && all.len() >= 30 && visits.len() * 3 > all.len() * 2;
-        visits.retain(|visit| !is_down || is_refused(visit));
-        let (master, end) = group[group.len() / 2];
+        // Repeating earlier sales would suggest that they go on.
+        visits.retain(|visit| is_refused(visit) || !is_down && !has_stopped(sources, visit));
+        let Target { master, end, .. } = group[group.len() / 2];
         let x = card.x_at(0.17 + 0.66 * (index as f64 + 0.5) / count as f64);
         Lane {
             route: Route::from(Point::new(x, card.bottom.max(layout.clients.bottom))).descend(end),
@@ -61,39 +67,82 @@ pub fn lanes(sources: &Sources) -> Vec<Lane> {
             visits,
         }
     };
-    groups.enumerate().map(lane).collect()
+    let mut lanes: Vec<Lane> = groups.enumerate().map(lane).collect();
+    let nodes = sources.stage.nodes.iter().filter(|_| layout.density == Density::Cards);
+    let branches: Vec<Lane> = nodes.filter_map(|node| branch(sources, &lanes, node)).collect();
+    lanes.extend(branches);
+    lanes
 }
 
-/// Each master, or `None` for unowned slots, with the point at which its lane ends.
-fn ends(sources: &Sources) -> Vec<(Option<u16>, Point)> {
+/// The lane from the bar to a node that serves slots of another: a replica, or the target of ASK.
+fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane> {
+    let (layout, open) = (sources.layout, &sources.scene.node(node.port)?.keys.open);
+    let is_reader = node.role != RoleOnStage::Master && sources.scene.shop.as_ref()?.uses_replicas;
+    let is_here = |visit: &&Visit| {
+        let is_asked = open.iter().any(|open| open.is_importing && Some(open.slot) == visit.slot);
+        visit.node == Some(node.port) && (is_reader || is_asked)
+    };
+    let trunk = lanes.iter().find(|lane| lane.visits.iter().any(|visit| is_here(&visit)))?;
+    Some(Lane {
+        route: routes::from_bar(layout, trunk.route.end().x, *layout.spots.get(&node.port)?),
+        hue: layout.hue(node.port),
+        radius: trunk.radius * 0.75,
+        visits: trunk.visits.iter().filter(is_here).copied().collect(),
+        top: layout.bar.bottom,
+        is_crowded: false,
+        is_blocked: false,
+    })
+}
+
+/// A range of slots, or a master outside a cluster, to which requests go.
+struct Target {
+    master: Option<u16>,
+    slots: Option<SlotRange>,
+    /// The point at which its lane ends.
+    end: Point,
+}
+
+/// The targets from left to right.
+fn targets(sources: &Sources) -> Vec<Target> {
     let (stage, layout) = (sources.stage, sources.layout);
-    let mut arcs: Vec<&SlotArc> = stage.ring.iter().collect();
-    let width = |arc: &SlotArc| arc.slots.last.number() - arc.slots.first.number();
-    arcs.sort_by_key(|arc| (arc.owner, std::cmp::Reverse(width(arc))));
-    arcs.dedup_by_key(|arc| arc.owner);
-    let on_bar = arcs.into_iter().map(|arc| {
-        let middle = arc.slots.first.number().midpoint(arc.slots.last.number());
-        (arc.owner, Point::new(layout.slot_x(middle.into()), layout.bar.top))
+    let on_bar = stage.ring.iter().map(|arc| {
+        let end = Point::new(lane_x(sources, arc.slots), layout.bar.top);
+        Target { master: arc.owner, slots: Some(arc.slots), end }
     });
     let standalone =
         stage.nodes.iter().filter(|node| stage.ring.is_empty() && node.role == RoleOnStage::Master);
     let on_card = standalone.filter_map(|node| {
         let area = layout.spots.get(&node.port).filter(|spot| spot.row == 0)?.area;
-        Some((Some(node.port), Point::new(area.x_at(0.5), area.top)))
+        Some(Target {
+            master: Some(node.port),
+            slots: None,
+            end: Point::new(area.x_at(0.5), area.top),
+        })
     });
-    let mut ends: Vec<_> = on_bar.chain(on_card).collect();
-    ends.sort_by(|one, other| one.1.x.total_cmp(&other.1.x));
-    ends
+    let mut targets: Vec<Target> = on_bar.chain(on_card).collect();
+    targets.sort_by(|one, other| one.end.x.total_cmp(&other.end.x));
+    targets
 }
 
-fn master_of(sources: &Sources, visit: &Visit) -> Option<u16> {
-    let ring = &sources.stage.ring;
-    match visit.slot.filter(|_| !ring.is_empty()) {
-        Some(slot) => owner_in(ring, slot),
-        None => match sources.node(visit.node?)?.role {
-            RoleOnStage::Replica { of } => of,
-            _ => visit.node,
-        },
+/// The x coordinate at which a lane meets a range: at the hot key, or else in its middle.
+pub fn lane_x(sources: &Sources, SlotRange { first, last }: SlotRange) -> f64 {
+    let hot = sources.scene.shop.as_ref().and_then(|shop| Some(shop.hot_key.as_ref()?.1));
+    let hot = hot.filter(|slot| (first..=last).contains(slot)).map(Slot::number);
+    sources.layout.slot_x(hot.unwrap_or(first.number().midpoint(last.number())).into())
+}
+
+fn has_stopped(sources: &Sources, visit: &Visit) -> bool {
+    let node = visit.node.and_then(|port| sources.node(port));
+    node.is_some_and(|node| node.truth == ProcessStatus::Gone)
+}
+
+impl Target {
+    fn gets(&self, sources: &Sources, visit: &Visit) -> bool {
+        if let Some((slots, slot)) = self.slots.zip(visit.slot) {
+            return (slots.first..=slots.last).contains(&slot);
+        }
+        let role = visit.node.and_then(|port| Some(sources.node(port)?.role));
+        visit.node == self.master || role == Some(RoleOnStage::Replica { of: self.master })
     }
 }
 
@@ -103,12 +152,16 @@ impl Lane {
         if self.is_crowded { 1.5 * self.radius } else { 0.0 }
     }
 
+    /// The number of marks that fit along the lane without touching.
+    pub fn room(&self) -> usize {
+        let spacing = self.radius * if self.is_crowded { 1.2 } else { 2.8 };
+        (self.route.at(0.0).distance(self.route.end()) / spacing).max(1.0) as usize
+    }
+
     /// Draws the lane with still marks. The page hides them while it animates its own.
     pub(crate) fn draw(&self) -> Element {
         let (start, radius) = (self.route.at(0.0), self.radius);
-        let spacing = radius * if self.is_crowded { 1.7 } else { 3.6 };
-        let room = (start.distance(self.route.end()) / spacing).max(1.0) as usize;
-        let count = self.visits.len().min(room);
+        let count = self.visits.len().min(self.room());
         let (mut sold, mut unconfirmed, mut refused) =
             (String::new(), String::new(), String::new());
         for index in 0..count {

@@ -4,17 +4,21 @@ mod chart;
 mod lanes;
 
 use hashslot_message::{Message, join_sentences, message, plural};
+use hashslot_view::RoleOnStage;
 use hashslot_view::shop::{Shop, ShopState};
 
-use super::shapes::{group, head, rect, text, translate};
-use crate::geometry::{Point, Rect};
+use super::shapes::{group, head, path, rect, text, translate};
+use crate::geometry::{Point, Rect, px};
 use crate::markup::{Attribute, Element, Markup};
 use crate::{Font, Sources, duration};
 pub use lanes::Lane;
-pub(super) use lanes::lanes;
+pub(super) use lanes::{lane_x, lanes};
 
 /// A narrower card has short labels.
 const WIDE_MIN: f64 = 560.0;
+/// The outline of an icon of 24 by 18 pixels, relative to the middle of its left edge.
+const STOREFRONT: &str = "m0-3 3-6h18l3 6a3 3 0 0 1-6 0a3 3 0 0 1-6 0a3 3 0 0 1-6 0a3 3 0 0 1-6 0z\
+                          m2 4h2v6h9v-6h5v6h2v-6h2v8h-20z";
 const CHART_WIDTH_MIN: f64 = 60.0;
 
 /// One of the large numbers.
@@ -32,6 +36,8 @@ pub(super) struct ShopCard {
     shop: Shop,
     /// Whether a prediction is open, whose answer refusals and losses could give away.
     is_covered: bool,
+    /// Whether lost orders have a counter. In a level, it appears with the first replica.
+    counts_losses: bool,
     /// The card's `aria-label`.
     pub description: String,
 }
@@ -40,7 +46,10 @@ impl ShopCard {
     pub fn of(sources: &Sources) -> Option<ShopCard> {
         let (area, shop) = (sources.layout.shop?, sources.scene.shop.clone().unwrap_or_default());
         let is_covered = sources.cover.is_some();
-        let mut card = ShopCard { area, shop, is_covered, description: String::new() };
+        let has_replica = sources.stage.nodes.iter().any(|node| node.role != RoleOnStage::Master);
+        let counts_losses = sources.level.is_none() || has_replica || shop.total.lost > 0;
+        let mut card =
+            ShopCard { area, shop, is_covered, counts_losses, description: String::new() };
         let (_, [state, ..]) = card.state();
         let counts = card.counters().into_iter().filter_map(|counter| {
             let [label, _] = counter.label;
@@ -88,7 +97,7 @@ impl ShopCard {
             counters.push(counter("unconfirmed", total.unconfirmed, message!("unconfirmed"), None));
         }
         let (long, short) = (message!("confirmed, then lost"), message!(context "orders": "lost"));
-        counters.push(counter("lost", total.lost, long, Some(short)));
+        counters.extend(self.counts_losses.then(|| counter("lost", total.lost, long, Some(short))));
         counters
     }
 
@@ -117,7 +126,10 @@ impl ShopCard {
         let (measure, y) = (sources.measure, area.centre().y);
         let size = (area.height() * 0.33).clamp(11.0, 14.0).round();
         let (title, title_size) = (sources.render(&message!("Your shop")), (size * 1.25).round());
-        let mut left = area.left + measure.width(Font::Bold, &title, title_size) + size * 0.7;
+        let icon = (area.width() >= WIDE_MIN)
+            .then(|| path(&["awning"], format!("M{} {}{STOREFRONT}", px(area.left), px(y))));
+        let title_at = Point::new(area.left + if icon.is_some() { 33.0 } else { 0.0 }, y);
+        let mut left = title_at.x + measure.width(Font::Bold, &title, title_size) + size * 0.7;
         let mut badge = |class: &str, wordings: &[Message]| {
             let widths = wordings.iter().map(|wording| sources.render(wording));
             let (width, words) = widths
@@ -134,12 +146,16 @@ impl ShopCard {
         let lost = lost.and_then(|count| {
             badge("shop-loss", &[plural!(count, "{count} order lost", "{count} orders lost")])
         });
-        let legend = sources.render(&message!("customers over time"));
+        let legend = sources.render(&match self.shop.visits.is_empty() {
+            true => message!("customers over time"),
+            false => message!("each dot is a customer"),
+        });
         let has_legend = area.width() >= WIDE_MIN && !self.is_covered;
         let room = if has_legend { area.right - left } else { 0.0 };
         let legend = measure.choose(Font::Sans, &[&legend, ""], size - 1.0, room);
         group(&[])
-            .child(text(&title, Font::Bold, title_size, Point::new(area.left, y), "shop-name"))
+            .child(icon)
+            .child(text(&title, Font::Bold, title_size, title_at, "shop-name"))
             .child(state)
             .child(lost)
             .child(text(
@@ -168,7 +184,7 @@ impl ShopCard {
             let counter = group(&[class, if count.unwrap_or(0) == 0 { "zero" } else { "" }])
                 .child(text(&number, Font::Bold, large, at(0.35), "number"))
                 .child(text(&label, Font::Sans, small, at(0.76), ""));
-            left += (width + if is_wide { 22.0 } else { 7.0 }).round();
+            left += (width + if is_wide { 22.0 } else { 10.0 }).round();
             counter
         };
         (self.counters().into_iter().map(draw).collect(), left)
