@@ -3,6 +3,7 @@
 use bytes::Bytes;
 use hashslot_base::quote_arg;
 use hashslot_node::spec_of;
+use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_store::Flags;
 
@@ -36,11 +37,16 @@ impl Board<'_> {
         }
     }
 
-    /// A challenge has a fixed set of machines, and keeps its own time.
+    /// A challenge has a fixed set of machines, keeps its own time, and counts every question.
     fn check_fair(&self, step: &Step) -> Result<(), Refusal> {
         let Some(challenge) = &self.task.challenge else { return Ok(()) };
         match step {
             _ if self.task.controls.iter().any(|control| control.steps.contains(step)) => Ok(()),
+            Step::RedisCli(_) | Step::Client { .. }
+                if self.task.tool(Gesture::Ask).is_some() && !is_manager(step) =>
+            {
+                Err(refusal!("here you are the client: send each command to a server yourself"))
+            }
             _ if step.time_max() > challenge.pace.unwrap_or(SHUTDOWN_WAIT).max(SHUTDOWN_WAIT) => {
                 Err(refusal!("in a level, time passes after each of your actions"))
             }
@@ -68,6 +74,11 @@ impl Board<'_> {
             false => ActionKind::Move,
         }
     }
+}
+
+fn is_manager(step: &Step) -> bool {
+    let Step::RedisCli(call) = step else { return false };
+    call.options().is_ok_and(|options| matches!(options.mode, Mode::Cluster(_)))
 }
 
 /// The keys of a command that writes data. MIGRATE is a tool, not a write.

@@ -48,11 +48,14 @@ fn failing<'a>(star: &'a Star, evidence: &Evidence) -> impl Iterator<Item = &'a 
 }
 
 impl StarState {
-    /// `survives` is slow to simulate, so it counts as met only when the try `is_over`.
-    pub(crate) fn of(star: &Star, evidence: &Evidence, is_over: bool) -> StarState {
-        let criteria = star.wanted.iter().map(Criterion::from);
-        let known = criteria.filter(|wanted| is_over || !matches!(wanted, Criterion::Survives(_)));
-        let met = known.filter(|&wanted| evidence.holds(wanted)).count();
+    /// `survives` is judged on the `plan`, the cluster before the day. It is slow to simulate, so
+    /// the plan is given only when the try is over.
+    pub(crate) fn of(star: &Star, evidence: &Evidence, plan: Option<&Evidence>) -> StarState {
+        let holds = |wanted: &Criterion| match *wanted {
+            Criterion::Survives(_) => plan.is_some_and(|plan| plan.holds(*wanted)),
+            _ => evidence.holds(*wanted),
+        };
+        let met = star.wanted.iter().map(Criterion::from).filter(holds).count();
         let shown = failing(star, evidence).chain(comparisons(star)).next();
         let measure = shown.map(|wanted| wanted.measure);
         let progress = (star.wanted.len() > 1).then_some(met as u64);
@@ -70,8 +73,14 @@ impl StarState {
 
 impl Score {
     /// Judges a try whose day `began` at that time, and ends now.
-    pub(crate) fn of(task: &Task, stars: &[Star], evidence: &Evidence, began: Time) -> Score {
-        let checks: Vec<_> = stars.iter().map(|star| StarState::of(star, evidence, true)).collect();
+    pub(crate) fn of(
+        task: &Task,
+        stars: &[Star],
+        (plan, evidence): (&Evidence, &Evidence),
+        began: Time,
+    ) -> Score {
+        let checks: Vec<_> =
+            stars.iter().map(|star| StarState::of(star, evidence, Some(plan))).collect();
         let has_goal = checks.first().is_some_and(|goal| goal.is_met);
         let earned = checks.iter().filter(|check| has_goal && check.is_met).count();
         let cause = |(index, star): (usize, &Star)| {

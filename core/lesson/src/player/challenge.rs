@@ -28,7 +28,7 @@ impl Player {
         let result = actions.last()?.score.clone();
         let shown = actions.partition_point(|action| action.span.0 <= self.session.now());
         let evidence = evidence(&self.session, &actions[..shown]);
-        let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, false));
+        let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, None));
         let last = result.as_ref().filter(|_| self.session.is_at_end());
         Some(ChallengeState {
             block,
@@ -40,7 +40,7 @@ impl Player {
             result,
             best: self.tries.best,
             tries: self.tries.count,
-            can_undo: !self.snapshots.is_empty(),
+            can_undo: !self.snapshots.is_empty() && !self.counts_questions(),
         })
     }
 
@@ -57,7 +57,7 @@ impl Player {
                 if self.actions_in(block).is_empty() {
                     self.begin(block, challenge)?;
                 }
-                while (self.score().is_some() || !keeps_plan) && self.undo().is_ok() {}
+                while (self.score().is_some() || !keeps_plan) && self.take_back().is_ok() {}
                 if request != Retry {
                     self.tries.chosen.fill(0);
                 }
@@ -159,12 +159,14 @@ impl Player {
             Some(_) => self.actions_in(block)[0].rested,
             None => self.session.now(),
         };
+        let planned = self.session.clone();
         let failures =
             run_hidden(&mut self.session, (challenge, &self.tries.chosen), &challenge.day);
         close_shop(&mut self.session);
         self.check_conditions(block);
         let actions = self.actions_in(block);
-        let score = Score::of(task, &challenge.stars, &evidence(&self.session, actions), began);
+        let (plan, end) = (evidence(&planned, actions), evidence(&self.session, actions));
+        let score = Score::of(task, &challenge.stars, (&plan, &end), began);
         self.tries.previous = plan_of(actions);
         self.tries.best = self.tries.best.max(score.stars);
         self.tries.count += 1;

@@ -8,7 +8,7 @@ use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, World};
 
 use super::Player;
-use crate::format::{Measure, Move, Task};
+use crate::format::{Gesture, Measure, Move, Task};
 use crate::judge::StepOutcome;
 use crate::level::{Action, ActionKind, evidence, moves_in, time_to_rest};
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
@@ -126,8 +126,22 @@ impl Player {
     ///
     /// # Errors
     ///
-    /// If there is none.
+    /// If there is none, or the challenge counts questions.
     pub fn undo(&mut self) -> Result<(), Refusal> {
+        if self.counts_questions() {
+            return Err(refusal!("a question cannot be taken back: go on, or try again"));
+        }
+        self.take_back()
+    }
+
+    /// Whether a challenge with `ask` has begun. The learner keeps what a reply has told them.
+    pub(super) fn counts_questions(&self) -> bool {
+        self.lesson().challenge().is_some_and(|(block, task, _)| {
+            task.tool(Gesture::Ask).is_some() && !self.actions_in(block).is_empty()
+        })
+    }
+
+    pub(super) fn take_back(&mut self) -> Result<(), Refusal> {
         let before = self.snapshots.pop().ok_or_else(|| refusal!("there is nothing to undo"))?;
         self.actions.pop();
         (self.session, self.runner) = (before.session, before.runner);
@@ -139,9 +153,9 @@ impl Player {
     /// Takes back all actions in the current task.
     pub fn restart_task(&mut self) {
         let block = self.block();
-        while self.actions.last().is_some_and(|action| action.block == block) && self.undo().is_ok()
-        {
-        }
+        while self.actions.last().is_some_and(|action| action.block == block)
+            && self.take_back().is_ok()
+        {}
     }
 }
 

@@ -14,9 +14,10 @@ const TOLD: &[(&str, &str, u8, &str)] = &[
     ("02", "a key stays on its server", 1, "A key keeps its slot"),
     ("03", "switching it off", 0, "no-replica"),
     ("03", "balancing first", 1, "Only the keys of the server that leaves"),
-    ("03", "the fullest server takes them", 2, "A server with many keys"),
+    ("03", "one server takes them all", 2, "One server got too many"),
+    ("04", "a second map", 2, "Part of your map"),
     ("04", "no map", 1, "Without a map"),
-    ("04", "a map that is never corrected", 2, "A map saves questions only while"),
+    ("04", "a map that is never corrected", 1, "Part of your map"),
     ("05", "no tag", 0, "cross-slot"),
     ("05", "one tag for all", 1, "hot-slot"),
     ("05", "renaming the carts", 2, "other"),
@@ -31,6 +32,7 @@ const TOLD: &[(&str, &str, u8, &str)] = &[
     ("09", "the defaults", 0, "lost-cut-off"),
     ("09", "the default lag", 0, "lost-cut-off"),
     ("09", "requiring the only replica", 2, "too-few-replicas"),
+    ("10", "one key at a time", 2, "Keys need not travel alone"),
     ("10", "handing it over before its keys", 0, "key-left-behind"),
     ("10", "sending customers to a server that is not ready", 2, "redirect-loop"),
     ("11", "two more masters", 0, "hot-key"),
@@ -40,6 +42,7 @@ const TOLD: &[(&str, &str, u8, &str)] = &[
     ("12", "replicas beside their master", 0, "replica-down"),
     ("12", "the hot key is forgotten", 2, "hot-key"),
     ("12", "one replica for the hot key", 2, "hot-key"),
+    ("12", "trusting luck", 2, "You were lucky"),
     ("12", "trusting OK", 2, "lost-cut-off"),
 ];
 

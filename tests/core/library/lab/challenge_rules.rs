@@ -140,6 +140,15 @@ fn an_operated_day_ends_at_the_goal_or_at_the_limit() {
 }
 
 #[test]
+fn no_question_goes_uncounted() {
+    let mut player = begun(&with_body(OPERATE));
+    assert!(play(&mut player, "redis-cli -c -p 7000 GET foo").contains("you are the client"));
+    play(&mut player, "ask 7000");
+    assert!(player.undo().is_err() && !state(&player).can_undo);
+    assert_eq!(state(&player).moves, 1);
+}
+
+#[test]
 fn a_learner_writes_their_own_keys_but_not_those_of_the_level() {
     let mut player = open(LEVEL);
     for line in ["> SET mine 1", "> SET mine 2"] {
@@ -165,7 +174,7 @@ fn every_gesture_is_offered_played_and_written_back() {
         let what = moves.iter().find(|what| what.to_string().starts_with(tool)).expect(tool);
         player.play_move(&Move::parse(&what.to_string()).unwrap()).expect(tool);
         assert_eq!(state(&player).plan, std::slice::from_ref(what));
-        player.undo().unwrap();
+        player.request(Restart).unwrap();
     }
 }
 

@@ -126,9 +126,7 @@ fn undo_restores_the_run_after_any_wrong_action() {
 
 #[test]
 fn a_task_is_ticked_when_the_stage_has_shown_its_action() {
-    // A level without customers, which plays from event to event.
-    let mut lab = TestLab::new();
-    lab.open("level.md", include_str!("../../../released/27465941/levels/06-a-server-dies.md"));
+    let mut lab = TestLab::at("a-server-dies");
     assert_eq!(lab.hint(RequestKind::Do { line: "$ kill 7000".into() }), "guess first");
     let task = lab.shown(RequestKind::ChooseAll { options: vec![1] }).level.unwrap().block;
     assert!(lab.hint(RequestKind::Do { line: "> FLUSHALL".into() }).contains("does not need"));
@@ -136,7 +134,8 @@ fn a_task_is_ticked_when_the_stage_has_shown_its_action() {
     let mut beats = 0;
     while !shown.is_caught_up {
         assert_eq!(shown.level.as_ref().unwrap().block, task);
-        (shown, beats) = (lab.shown(RequestKind::Advance), beats + 1);
+        let is_held = shown.level.as_ref().unwrap().frame_ms.is_none_or(|ms| ms >= 500);
+        (shown, beats) = (lab.shown(RequestKind::Advance), beats + u32::from(is_held));
     }
     assert!((2..=5).contains(&beats), "{beats}");
     assert!(shown.level.as_ref().unwrap().block > task);
