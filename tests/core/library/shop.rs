@@ -108,7 +108,7 @@ fn an_outage_names_the_master_and_what_kept_it_from_being_replaced() {
         ("kill 7000; run 500ms; restart 7000", "stopped", "until it was back"),
         ("pause 7000", "stalled", "7000 froze"),
         ("place 7000 7003 on m1; crash machine m1", "replica-down", "7003 ran on the same machine"),
-        ("kill 7000; kill 7001", "no-majority", "2 of the 3 masters, but only 1"),
+        ("kill 7000; kill 7001", "no-majority", "2 of the 3 masters that own slots, but only 1"),
         ("kill 7000; run 6s; kill 7003; run 5s", "no-replica", "At 7 s 7003 stopped"),
     ] {
         let session = day(&format!("shop open 30/s; run 1s; {faults}; run 6s"));

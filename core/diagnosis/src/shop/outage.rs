@@ -160,8 +160,8 @@ fn blocked(Context { cluster, subject, .. }: Context, obstacle: &Obstacle, secon
         Obstacle::NoMajority { have, size } => (
             Reason::NoMajority,
             message!(
-                "Its replica needed votes from {needed} of the {size} masters, but only {have} \
-                 could vote.",
+                "Its replica needed votes from {needed} of the {size} masters that own slots, but \
+                 only {have} could vote.",
                 needed = size / 2 + 1,
                 size,
                 have
