@@ -134,6 +134,7 @@ async fn a_lost_star_is_explained_and_shown_and_won_in_the_next_try() {
         player.press(button).await;
     }
     page.wait_for_text("#finale", "3 of 36 stars").await;
+    player.press("#finale summary").await;
     assert_eq!(page.audit("finale").await, Vec::<String>::new());
     let link = page.evaluate("return document.querySelector('#link').value;").await;
     page.escape().await;

@@ -57,6 +57,7 @@ impl ChallengeView<'_> {
                     if !self.is_prepared() {
                         { finish("finish", t!("I am done")).enabled(is_open && has_moves).html() }
                     }
+                    if let Some(text) = self.moves_left() { <b class="moves-left">{ text }</b> }
                 </p>
                 { self.advice(props.level.note) }
                 { plan::list(t!("Your moves"), &state.plan) }
@@ -149,6 +150,18 @@ impl ChallengeView<'_> {
                 <span class="dim">{ t!("{met} of {total} done", met, total = all.len()) }</span>
             </p>
         })
+    }
+
+    /// The warning that the challenge's limit of moves is near.
+    fn moves_left(&self) -> Option<String> {
+        match self.challenge.limit.saturating_sub(self.state.moves) {
+            _ if self.props.level.is_day => None,
+            0 => Some(t!("You have no move left. Undo one, or open the shop.")),
+            left @ 1..=2 => {
+                Some(tn!(left, "You have {count} move left.", "You have {count} moves left."))
+            }
+            _ => None,
+        }
     }
 
     /// The number by which star `at` is judged. It has a unit if the star has several conditions.

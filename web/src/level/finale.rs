@@ -39,10 +39,16 @@ pub fn Finale(Props { course }: &Props) -> Html {
             </li>
         }
     };
+    let praise = match counts.iter().min() {
+        Some(&stars::STARS) => t!("Congratulations! You have every star of every level."),
+        Some(1..) => t!("Congratulations! You have won every level. Can you get the other stars?"),
+        _ => t!("That was the last level. Choose any level to play for more stars."),
+    };
     let incident = course::part(course, Part::Incident).next();
     let routing = PageId::new(Collection::Answers, "how-a-client-routes");
     html! {
         <SheetPanel id="finale" title={stars::label(&counts)}>
+            <p class="praise">{ praise }</p>
             <ol class="won-levels">
                 { for course::part(course, Part::Level).zip(&counts).map(level) }
             </ol>
@@ -72,8 +78,10 @@ pub fn Finale(Props { course }: &Props) -> Html {
                     </a>
                 </section>
             </div>
-            <h3>{ t!("Share your stars") }</h3>
-            <LinkField page={course_page()} fragment={format!("stars={digits}")} />
+            <details>
+                <summary>{ t!("Share your stars") }</summary>
+                <LinkField page={course_page()} fragment={format!("stars={digits}")} />
+            </details>
         </SheetPanel>
     }
 }

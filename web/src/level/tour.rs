@@ -43,7 +43,10 @@ pub fn checklist(props: &Props, hints: usize, client: &LabClient) -> Html {
         }
         _ => None,
     });
-    html! { if start < end { <ol class="tasks card">{ for items }</ol> } }
+    let hidden = lesson.blocks[visible..end].iter().filter(|block| is_item(block)).count();
+    let more = tn!(hidden, "and {count} more step", "and {count} more steps");
+    let more = (hidden > 0).then(|| item(end, block, false, more.into()));
+    html! { if start < end { <ol class="tasks card">{ for items.chain(more) }</ol> } }
 }
 
 /// Renders the tour as one line that unfolds to `content`.

@@ -88,6 +88,7 @@ fn a_long_day_fits_in_14_seconds_and_its_result_comes_last() {
     let again = lab.shown(RequestKind::Seek { elapsed: level(&end).replay_from.unwrap() });
     assert_eq!((stars(&again), level(&again).block), (Some(2), level(&end).block));
     assert_eq!(lab.shown(RequestKind::Advance).elapsed, day[0].elapsed);
+    lab.shown(RequestKind::CatchUp);
     let (_, opened) = lab.reopened();
     assert_eq!((opened.note, stars(&opened.shown)), (None, Some(2)));
 }
