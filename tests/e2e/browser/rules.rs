@@ -41,7 +41,7 @@ async fn opened(blocks: &str, screen: Screen) -> Option<(Browser, FileServer, Pa
 async fn a_finger_opens_a_menu_and_taps_a_command_together() {
     let Some((_browser, _server, page)) = opened(TASKS, Screen::PHONE).await else { return };
     page.use_touch(Screen::PHONE).await;
-    page.tap(".node[data-port='7004'] .head").await;
+    page.tap(".node[data-port='7004'] text").await;
     page.wait_for_text("[role=menuitem]", "Stop process").await;
     page.tap("[role=menuitem]:last-child").await;
     page.find("#recipients [data-sender='7004'][aria-pressed=true]").await;
@@ -101,4 +101,40 @@ async fn a_lesson_keeps_its_output_in_view_grows_by_clicks_and_marks_simulated_s
     let marked = "return [...document.querySelectorAll('[data-simulated]')]
         .map((line) => line.textContent);";
     assert_eq!(page.evaluate(marked).await, json!(["$ add node 7006", "$ run 5s", "$ kill 7006"]));
+}
+
+#[tokio::test]
+async fn in_a_challenge_a_drag_is_one_move_and_slots_are_selected_before_they_move() {
+    let challenge = "
+```level-challenge
+Move things.
+layers: machines
+setup: place 7000 7003 on m1
+  place 7001 7004 on m2
+  place 7002 7005 on m3
+day: run 1s
+tools: place, move slots
+star: One
+  moves >= 1
+star: Two
+  moves >= 2
+star: Three
+  moves <= 2
+solution: place 7003 m2
+solution: move slots 7000 7001 10
+wrong: Nothing
+```
+";
+    let blocks = [TASKS, challenge].concat();
+    let Some((_browser, _server, page)) = opened(&blocks, Screen::DESKTOP).await else { return };
+    page.click("#to-challenge").await;
+    page.find("[data-phase=plan]").await;
+    for (from, moves) in [("#slot-handle .grip", 0), ("#slot-grip", 1), ("[data-port='7003']", 2)] {
+        page.wait_until_stable().await;
+        page.drag(page.center_of(from).await, page.center_of("[data-port='7001']").await).await;
+        page.settle().await;
+        page.tick_until_found("[data-playing=false]").await;
+        let count = page.evaluate("return document.querySelectorAll('.moves li').length;").await;
+        assert_eq!(count, json!(moves), "after dragging {from}");
+    }
 }

@@ -65,7 +65,7 @@ fn buttons(shown: &Rc<ViewState>, is_cluster: bool, client: &LabClient) -> Html 
     let nodes = Nodes(shown);
     html! {
         <p class="cluster-actions">
-            <span>{ t!("Click a server to ask it, or to change it.") }</span>
+            <span>{ t!("Click a server. Cards change only when you ask.") }</span>
             if is_cluster {
                 { button("add-node", t!("Add a server"), nodes.add_server()) }
                 { button("balance", t!("Balance the slots"), Vec::from_iter(nodes.rebalance())) }
