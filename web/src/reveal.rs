@@ -105,7 +105,10 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
         return;
     }
     shown.scene.messages.clear();
-    shown.scene.focus.clear();
+    // In a level, the focus is the key to ask for next.
+    if shown.level.is_none() {
+        shown.scene.focus.clear();
+    }
     if has_progress(lesson, &shown.lesson) {
         if let Some(entry) = &mut shown.now {
             entry.sentence = sentence!("set_up", "Everything is set up.");

@@ -72,6 +72,35 @@ async fn a_layer_is_switched_off_and_on() {
 }
 
 #[tokio::test]
+async fn customers_move_unless_motion_is_reduced() {
+    let Some((_browser, _server, page)) = opened("a-server-dies").await else { return };
+    let still_marks = "return getComputedStyle(document.querySelector('.visits')).visibility;";
+    page.find(".shop[data-state=open]").await;
+    page.settle().await;
+    assert_eq!(page.evaluate(still_marks).await, json!("visible"));
+    let features = json!([{ "name": "prefers-reduced-motion", "value": "no-preference" }]);
+    page.cdp("Emulation.setEmulatedMedia", json!({ "features": features })).await;
+    // The loop ends by itself, so the page records what it has painted.
+    page.evaluate(
+        "const canvas = document.querySelector('.stage > canvas');
+         new MutationObserver(() => {
+           const image = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height);
+           const marks = getComputedStyle(document.querySelector('.visits'));
+           window.hasFlowed ||= image.data.some(Boolean) && marks.visibility === 'hidden';
+         }).observe(canvas, { attributeFilter: ['data-flowing'] });",
+    )
+    .await;
+    page.click("#to-challenge").await;
+    page.wait_for_value("return window.hasFlowed;").await;
+}
+
+#[tokio::test]
+async fn the_key_to_ask_for_is_pinned_right_after_a_setup() {
+    let Some((_browser, _server, page)) = opened("you-are-the-client").await else { return };
+    page.wait_for_text("#stage .pin", "user:ann").await;
+}
+
+#[tokio::test]
 async fn the_terminal_is_true_wide_and_forgiving() {
     let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
     play_until(&page, "end").await;

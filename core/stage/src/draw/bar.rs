@@ -93,11 +93,16 @@ fn slot_range(
         .child(label.map(|(words, place)| text(words, Font::Bold, size, place, "middle")))
 }
 
-/// Whether the ranges of a level or a shop are not in the order of their owners' cards.
+/// Whether, in a level or under a shop, some range does not lie above its owner's card.
 fn is_tangled(sources: &Sources, layout: &Layout) -> bool {
-    let cards = sources.visible_ring().iter().filter_map(|arc| layout.area(arc.owner?));
+    let is_apart = |arc: &SlotArc| {
+        let [left, right] =
+            [arc.slots.first, arc.slots.last].map(|slot| layout.slot_x(slot.number().into()));
+        let card = arc.owner.and_then(|owner| layout.area(owner));
+        card.is_some_and(|card| card.right < left || right < card.left)
+    };
     (sources.level.is_some() || layout.shop.is_some())
-        && (layout.has_zones || !cards.map(|card| card.left).is_sorted())
+        && (layout.has_zones || sources.visible_ring().iter().any(is_apart))
 }
 
 /// The labels of a range, from long to short.

@@ -1,14 +1,13 @@
-//! Draws one state of the stage as SVG: the bar, caption, links, messages and cards, in paint order.
+//! Draws one state of the stage as SVG: lanes, bar, links, messages and cards, in paint order.
 
 use hashslot_base::Layer;
 use hashslot_view::NodeOnStage;
 use hashslot_view::scene::{Message, MessageKind, Party};
 
-use super::caption;
 use super::client_card::{self, Client};
 use super::shapes::{decorative, group};
 use super::shop::{self, Lane, ShopCard};
-use super::{NodeCard, bar, links, messages, moves, network, zones};
+use super::{NodeCard, bar, caption, links, messages, moves, network, zones};
 use crate::geometry::{Rect, Route, Size};
 use crate::layout::labels::Labels;
 use crate::layout::side_by_side;

@@ -19,13 +19,18 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let is_over = sources.scene.shop.as_ref().is_some_and(|shop| shop.state == ShopState::Over);
     if !sources.layers.has(Layer::Opinions) && !is_over {
         rows.extend(scene.opinions.candidacy.into_iter().flat_map(candidacy));
-        if let Some(Vote::Granted { to, .. }) = scene.opinions.vote {
+        if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| owns_slots) {
             let row = Row::pair(3, message!("voted for"), node_name(to));
             rows.push(row.or(message!("voted")).toned(Tone::Good));
         }
     }
     if node.truth == ProcessStatus::Gone {
         return rows;
+    }
+    // A narrow header has no room for the number of slots.
+    let is_idle = node.role == RoleOnStage::Master && node.slots.is_empty();
+    if is_idle && sources.is_narrow() && !sources.stage.ring.is_empty() && !sources.hides_owners() {
+        rows.push(Row::plain(5, message!("no slots")));
     }
     if scene.replicas_min > 0 {
         let count = scene.replicas_min;

@@ -161,7 +161,9 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         let gauge = Row::gauge(rank, message!("{node} is silent", node), times, parts);
         rows.push(gauge.or(message!("{node}?", node)).toned(Tone::Warn));
     }
-    rows.extend(opinions.vote.map(|given| vote(given, master.is_some())));
+    // A master that has handed over keeps its vote on record, but a replica has none to show.
+    let is_current = |given: &Vote| master.is_none() || matches!(given, Vote::Refused { .. });
+    rows.extend(opinions.vote.filter(is_current).map(|given| vote(given, master.is_some())));
     rows
 }
 

@@ -14,7 +14,9 @@ use crate::trial;
 
 pub fn trials() -> Vec<Trial> {
     macro_rules! named {
-        ($($test:ident),+ $(,)?) => { vec![$(trial(concat!("stage/", stringify!($test)), $test)),+] };
+        ($($test:ident),+ $(,)?) => {
+            vec![$(trial(concat!("stage/", stringify!($test)), $test)),+]
+        };
     }
     named![
         the_shop_shows_each_phase_of_an_outage,
