@@ -141,10 +141,12 @@ impl Player {
     }
 
     async fn choose(&self, port: u16, item: usize) {
-        // The middle of a card can be the button of a tour.
-        let part = if self.device == InputDevice::Keyboard { "" } else { " text" };
-        self.press(&format!("{}{part}", node(port))).await;
-        self.pick(&format!("[role=menuitem]:nth-child({})", item + 1)).await;
+        self.press(&node(port)).await;
+        self.page.settle().await;
+        // The middle of a card can be the button of a tour, which acts at once.
+        if self.has(".stage-menu").await {
+            self.pick(&format!("[role=menuitem]:nth-child({})", item + 1)).await;
+        }
     }
 
     /// Presses an item of the open menu, in which the arrow keys move the focus.
@@ -180,7 +182,10 @@ impl Player {
         let line = |text: &str| format!("{text}{}", key::ENTER);
         match gesture {
             Press(selector) => self.press(selector).await,
-            Type(text) => self.page.type_into("#primary", &line(text)).await,
+            Type(text) => {
+                self.page.evaluate("document.querySelector('#primary').value = '';").await;
+                self.page.type_into("#primary", &line(text)).await;
+            }
             Enter(text) => {
                 if !self.has(".with-terminal").await {
                     self.press("#terminal-button").await;

@@ -38,10 +38,10 @@ async fn opened(blocks: &str, screen: Screen) -> Option<(Browser, FileServer, Pa
 }
 
 #[tokio::test]
-async fn a_finger_opens_a_menu_and_taps_a_command_together() {
+async fn a_card_opens_its_menu_and_a_finger_taps_a_command_together() {
     let Some((_browser, _server, page)) = opened(TASKS, Screen::PHONE).await else { return };
+    page.click(".node[data-port='7004'] text").await;
     page.use_touch(Screen::PHONE).await;
-    page.tap(".node[data-port='7004'] text").await;
     page.wait_for_text("[role=menuitem]", "Stop process").await;
     page.tap("[role=menuitem]:last-child").await;
     page.find("#recipients [data-sender='7004'][aria-pressed=true]").await;
@@ -137,4 +137,9 @@ wrong: Nothing
         let count = page.evaluate("return document.querySelectorAll('.moves li').length;").await;
         assert_eq!(count, json!(moves), "after dragging {from}");
     }
+    for _ in 0..2 {
+        page.click("#undo").await;
+        page.wait_until_stable().await;
+    }
+    assert_eq!(page.evaluate("return !!document.querySelector('#slot-grip');").await, false);
 }

@@ -5,11 +5,17 @@ use serde_json::json;
 
 use super::lesson::play_until;
 
-async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
+async fn loaded(lesson: &str) -> Option<(Browser, FileServer, Page)> {
     let browser = Browser::pooled().await?;
     let server = FileServer::start().await;
     let address = format!("{}#lesson={lesson}", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
+    Some((browser, server, page))
+}
+
+/// Opens a lesson, with a manual clock.
+async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
+    let (browser, server, page) = loaded(lesson).await?;
     page.use_manual_clock().await;
     Some((browser, server, page))
 }
@@ -73,7 +79,7 @@ async fn a_layer_is_switched_off_and_on() {
 
 #[tokio::test]
 async fn customers_move_unless_motion_is_reduced() {
-    let Some((_browser, _server, page)) = opened("a-server-dies").await else { return };
+    let Some((_browser, _server, page)) = loaded("a-server-dies").await else { return };
     let still_marks = "return getComputedStyle(document.querySelector('.visits')).visibility;";
     page.find(".shop[data-state=open]").await;
     page.settle().await;
@@ -96,7 +102,7 @@ async fn customers_move_unless_motion_is_reduced() {
 
 #[tokio::test]
 async fn the_key_to_ask_for_is_pinned_right_after_a_setup() {
-    let Some((_browser, _server, page)) = opened("you-are-the-client").await else { return };
+    let Some((_browser, _server, page)) = loaded("you-are-the-client").await else { return };
     page.wait_for_text("#stage .pin", "user:ann").await;
 }
 

@@ -108,11 +108,12 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_due =
         |shown: &&ViewState| is_judged && (!Activity::of(shown).is_level() || shown.is_caught_up);
     let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
-    // The last slot that the learner has selected, and the number of actions at that time.
-    let selected = use_state_eq(|| None::<(Slot, usize)>);
+    // The last slot that the learner has selected. An action or another level ends the selection.
+    let selected = use_state_eq(|| None::<Slot>);
     let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
-    let last_slot = selected.filter(|&(_, at)| Some(at) == actions).map(|(slot, _)| slot);
-    let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, last_slot));
+    let file = props.lesson.as_ref().map(|lesson| lesson.file.clone());
+    use_effect_with((file, actions, selected.setter()), |(.., selected)| selected.set(None));
+    let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, *selected));
     let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
         LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
             .with_survival_panel(has_verdict || has_machines && !is_challenge)
@@ -149,7 +150,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
         return html! { <section class="stage" aria-label={t!("Stage")} ref={root} /> };
     };
-    let on_select = Callback::from(move |slot| selected.set(Some(slot).zip(actions)));
+    let on_select = Callback::from(move |slot| selected.set(Some(slot)));
     let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
     let snapshot = snapshot(shown);
     let cover = question.map(|predict| Cover::of(predict, &snapshot));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hashslot_core::base::{SLOT_COUNT, Slot, quote_arg};
+use hashslot_core::base::{Slot, quote_arg};
 use hashslot_core::lesson::Gesture;
 use hashslot_lesson::format::{Move, Object, Play};
 use hashslot_lesson::level::Offer;
@@ -22,8 +22,11 @@ use crate::sandbox::gestures::{Nodes, slot_count};
 pub struct Offers {
     /// The menu items of each node.
     nodes: Vec<(u16, Vec<Item>)>,
-    /// Whether the cards say what to click, as in a tour. A challenge marks nothing.
+    /// Whether the cards say what to click, as in a tour. A challenge marks only where the
+    /// learner's own selection of slots can go.
     is_guided: bool,
+    /// The item that drops the selected slots, for each node that can take them.
+    drops: Vec<(u16, Item)>,
     pub can_move_slots: bool,
     /// The last of the slots that a drag would move, if some are selected.
     pub last_slot: Option<Slot>,
@@ -42,16 +45,17 @@ impl Offers {
         let last_slot = chosen.or_else(|| Selection::suggestion(shown).filter(|_| is_guided));
         let last_slot = last_slot.filter(|_| can_move_slots);
         let selection = last_slot.and_then(|last| Selection::up_to(shown, last));
+        let drop = |port: u16| drop_item(shown, selection.as_ref()?, port);
         let of_node = |&port: &u16| {
-            let drop = selection.as_ref().and_then(|selection| drop_item(shown, selection, port));
             let offered = plays_at(shown, port).filter_map(|(play, offer)| item_of(play, offer));
-            let mut items: Vec<Item> = drop.into_iter().chain(offered).collect();
+            let mut items: Vec<Item> = drop(port).into_iter().chain(offered).collect();
             items.dedup();
             (port, items)
         };
         Some(Offers {
             nodes: shown.ports.iter().map(of_node).collect(),
             is_guided,
+            drops: shown.ports.iter().filter_map(|&port| Some((port, drop(port)?))).collect(),
             can_move_slots,
             last_slot,
             can_place: has(Gesture::Place),
@@ -63,9 +67,15 @@ impl Offers {
         self.nodes.iter().find(|(known, _)| *known == port).map_or(&[], |(_, items)| items)
     }
 
-    /// The items of a node that run at once, with their lines.
+    /// The items that the button on a node's card stands for, with their lines.
     fn moves(&self, port: u16) -> impl Iterator<Item = (&Item, &Vec<String>)> {
-        self.of_node(port).iter().filter_map(|item| match &item.action {
+        let drop = self.drops.iter().find(|(target, _)| *target == port);
+        let items = match drop {
+            Some((_, item)) => std::slice::from_ref(item),
+            None if self.is_guided && !self.can_place => self.of_node(port),
+            None => &[],
+        };
+        items.iter().filter_map(|item| match &item.action {
             MenuAction::Lines(lines) => Some((item, lines)),
             _ => None,
         })
@@ -87,11 +97,12 @@ impl Offers {
             };
             Some(Invitation { port, label, short })
         };
-        let nodes = self.nodes.iter().filter(|_| self.is_guided && !self.can_place);
         // All nodes of a machine offer its switch, but one button is enough.
         let mut seen = BTreeSet::new();
-        let nodes =
-            nodes.filter(|(port, _)| self.only_move(*port).is_none_or(|lines| seen.insert(lines)));
+        let nodes = self
+            .nodes
+            .iter()
+            .filter(|(port, _)| self.only_move(*port).is_none_or(|lines| seen.insert(lines)));
         let invitations = nodes.filter_map(invitation).collect();
         LevelOverlay { hides_slots: self.hides_slots, invitations }
     }
@@ -142,16 +153,20 @@ fn ask_item(offer: &Offer) -> Option<Item> {
 
 /// The numbers of slots that `source` can give to `target`.
 pub fn sizes(shown: &ViewState, source: u16, target: u16) -> Vec<Item> {
-    let owned = Nodes(shown).find(source).map(|node| slot_count(&node.slots));
+    let Some(node) = Nodes(shown).find(source) else { return Vec::new() };
+    let owned = slot_count(&node.slots).max(1);
     let size = |(play, offer): (&Play, &Offer)| {
         let Object::Slots { target: to, count } = play.object else { return None };
-        let text = match Some(count) == owned {
-            true => plural!(count, "Its {count} slot", "All its {count} slots"),
-            false => plural!(
-                count,
-                "{count} slot ({percent}% of the cluster)",
-                "{count} slots ({percent}% of the cluster)",
-                percent = percent_of_slots(count)
+        let share =
+            |whole: u64| (whole * u64::from(count) + u64::from(owned / 2)) / u64::from(owned);
+        let text = match share(node.keys) {
+            _ if count == owned => plural!(count, "Its {count} slot", "All its {count} slots"),
+            0 => message!("{percent}% of its slots: {slots}", percent = share(100), slots = count),
+            keys => plural!(
+                keys,
+                "{percent}% of its slots: about {count} key",
+                "{percent}% of its slots: about {count} keys",
+                percent = share(100)
             ),
         };
         (to.number() == target).then(|| lines(text, steps_of(offer)))
@@ -159,12 +174,6 @@ pub fn sizes(shown: &ViewState, source: u16, target: u16) -> Vec<Item> {
     let form = Form::Move { source, target: Some(target), count: None };
     let other = item(message!("Another number ..."), MenuAction::Form(form));
     plays_at(shown, source).filter_map(size).chain([other]).collect()
-}
-
-/// The rounded share of all slots.
-pub fn percent_of_slots(count: u32) -> u32 {
-    let all = u32::from(SLOT_COUNT);
-    (count * 100 + all / 2) / all
 }
 
 /// The item that moves the selected slots to `target`, as a drag would.

@@ -17,7 +17,6 @@ use yew::prelude::*;
 use super::fonts::BrowserFonts;
 use super::markup::{label, rect};
 use super::measure::pointer_in;
-use super::offers::percent_of_slots;
 use super::slot_selection::Selection;
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
@@ -193,7 +192,7 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
                 source = Arg::Node(source)
             )
         }
-        (None, None) if layout.is_narrow() => t!("Drag me"),
+        (None, None) if layout.is_narrow() => tn!(count, "{count} slot", "{count} slots"),
         (None, None) => tn!(count, "Drag this slot", "Drag these {count} slots"),
     };
     let text = match pointer {
@@ -204,12 +203,13 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
         let left = layout.slot_x(range.first.number().into());
         Rect { left, right: end_x(layout, range.last), ..layout.bar }
     };
-    let centre = match pointer {
-        Some(at) => Point::new(at.x, if is_dragged { at.y } else { layout.bar.top } - 22.0),
-        None => area(ranges.last()?).centre(),
-    };
     let font = layout.metrics.font;
     let width = BrowserFonts.width(Font::Bold, &text, font) + 16.0;
+    let centre = match (pointer, area(ranges.last()?)) {
+        (Some(at), _) => Point::new(at.x, if is_dragged { at.y } else { layout.bar.top } - 22.0),
+        (None, area) if area.width() >= width + DRAG_MIN => area.centre(),
+        (None, area) => Point::new(area.centre().x, area.top - 22.0),
+    };
     let centre =
         Point { x: centre.x.max(width / 2.0).min(layout.size.width - width / 2.0), ..centre };
     Some(html! {
@@ -253,6 +253,12 @@ fn grip(props: &Props, last: Slot) -> Html {
             { rect("grip", Rect::around(centre, 10.0, bar.height() + 12.0), 5.0) }
         </g>
     }
+}
+
+/// The rounded share of all slots.
+fn percent_of_slots(count: u32) -> u32 {
+    let all = u32::from(SLOT_COUNT);
+    (count * 100 + all / 2) / all
 }
 
 fn end_x(layout: &Layout, slot: Slot) -> f64 {

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use hashslot_core::base::quote_arg;
 use hashslot_core::node::Config;
 use hashslot_core::view::typing::{command_usage, command_words, with_prefix};
-use hashslot_lesson::format::CommandForm;
+use hashslot_lesson::format::{CommandForm, Gesture, Move, Recipient};
 
 use super::sender::{is_keyword, parts};
 use crate::lab::ViewState;
@@ -30,6 +31,15 @@ pub struct Vocabulary {
     pub client_ports: BTreeSet<u16>,
 }
 
+/// The command that the item Ask in a level's menus would send.
+fn question(shown: &ViewState) -> Option<CommandForm> {
+    let is_ask = |what: &Move| matches!(what, Move::Gesture(play) if play.gesture == Gesture::Ask);
+    let offer = shown.level.as_ref()?.offers.iter().find(|offer| is_ask(&offer.what))?;
+    let args = offer.steps.first()?.sent_command()?;
+    let words = args.iter().map(|word| vec![quote_arg(word)]).collect();
+    Some(CommandForm { to: Recipient::Chosen, words })
+}
+
 impl Vocabulary {
     pub fn of(shown: &ViewState, commands: &[CommandForm]) -> Vocabulary {
         let stores = || shown.scene.nodes.iter().map(|node| &node.keys);
@@ -47,7 +57,7 @@ impl Vocabulary {
             ports: shown.ports.clone(),
             keys: keys.into_iter().cloned().collect(),
             slots: slots.into_iter().collect(),
-            commands: commands.to_vec(),
+            commands: commands.iter().cloned().chain(question(shown)).collect(),
             hosts: addresses().map(|address| address.ip().to_string()).collect(),
             client_ports: addresses().map(|address| address.port()).collect(),
         }
