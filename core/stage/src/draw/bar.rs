@@ -106,7 +106,7 @@ fn is_tangled(sources: &Sources, layout: &Layout) -> bool {
 }
 
 /// The labels of a range, from long to short.
-fn wordings(sources: &Sources, arc: &SlotArc, is_down: bool, is_tangled: bool) -> [String; 3] {
+fn wordings(sources: &Sources, arc: &SlotArc, is_down: bool, is_tangled: bool) -> Vec<String> {
     let range = format!("{}\u{2013}{}", arc.slots.first, arc.slots.last);
     let bare = || Message::verbatim(&range);
     let wordings = match arc.owner.map(Arg::Node) {
@@ -118,7 +118,7 @@ fn wordings(sources: &Sources, arc: &SlotArc, is_down: bool, is_tangled: bool) -
         Some(owner) if sources.hides_owners() => [
             message!("your map: {range} at {owner}", range, owner),
             message!("{range} at {owner}", range, owner),
-            message!("{node}", node = owner),
+            message!("at {node}", node = owner),
         ],
         Some(_) if is_down => [
             message!("slots {range}: owner is down", range),
@@ -138,7 +138,8 @@ fn wordings(sources: &Sources, arc: &SlotArc, is_down: bool, is_tangled: bool) -
         }
         Some(_) => [message!("slots {range}", range), bare(), bare()],
     };
-    wordings.map(|wording| sources.render(&wording))
+    let name = arc.owner.filter(|_| sources.hides_owners()).map(|port| sources.locale.node(port));
+    wordings.iter().map(|wording| sources.render(wording)).chain(name).collect()
 }
 
 /// Connects the `area` of a range to its owner: by a pipe if broad funnels would cross.

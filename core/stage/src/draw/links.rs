@@ -63,7 +63,10 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (
 
 /// In a level without a shop, draws a lane from each client to the master that it is connected to.
 pub fn connections(sources: &Sources, layout: &Layout, clients: &[Client]) -> Markup {
-    let is_shown = sources.level.is_some() && layout.shop.is_none() && layout.network.is_none();
+    let is_shown = sources.level.is_some()
+        && layout.shop.is_none()
+        && layout.network.is_none()
+        && !sources.hides_owners();
     let lane = |client: &Client| {
         let card = sources.scene.clients.iter().find(|card| card.name == client.id)?;
         let node = sources.node(card.node?).filter(|node| node.truth != ProcessStatus::Gone)?;

@@ -33,7 +33,8 @@ pub fn visible_messages(scene: &Scene, layers: Layers) -> Vec<Message> {
 pub fn route(layout: &Layout, clients: &[Client], from: &Party, to: &Party) -> Option<Route> {
     let node = |port: &u16| layout.spots.get(port).copied();
     let to_node = |name: &String, port: &u16, is_reply: bool| {
-        if let Some(shop) = layout.shop.filter(|_| clients.is_empty()) {
+        // A phone has no room for arrows among the customers.
+        if let Some(shop) = layout.shop.filter(|_| clients.is_empty() && !layout.is_narrow()) {
             return Some(routes::to_node(layout, shop, node(port)?, is_reply));
         }
         let client = clients.iter().find(|client| client.stands_for(name))?;

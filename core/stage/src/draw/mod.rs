@@ -22,6 +22,7 @@ mod zones;
 
 pub use messages::visible_messages;
 pub use node_card::NodeCard;
+pub(crate) use node_card::role_name;
 pub use picture::{Drawing, Picture};
 pub use placement::placement_panel;
 pub use shop::Lane;

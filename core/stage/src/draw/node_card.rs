@@ -247,7 +247,7 @@ fn note(
     })
 }
 
-fn role_name(role: RoleOnStage) -> Message {
+pub(crate) fn role_name(role: RoleOnStage) -> Message {
     match role {
         RoleOnStage::Master => message!("master"),
         RoleOnStage::Replica { .. } => message!("replica"),

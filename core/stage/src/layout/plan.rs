@@ -5,7 +5,7 @@ use hashslot_lesson::format::{Block, Lesson, Stage as LessonStage};
 use hashslot_sim::step::{AddressStep, ClientPlace, Line, Step};
 use hashslot_view::scene::{ClientCard, ClientRole, DETAILED_NODES_MAX, Scene};
 
-use super::{Columns, Layout, zones};
+use super::{Columns, LABELLED_MIN, Layout, zones};
 use crate::Snapshot;
 use crate::geometry::Size;
 
@@ -163,9 +163,24 @@ impl LayoutPlan {
         self
     }
 
-    /// Lays out a stage of this size.
+    /// Lays out a stage of this size. If the nodes of a small cluster would be too small for their
+    /// names, the clients give way, and then the bar.
     pub fn layout(&self, size: Size) -> Layout {
-        Layout::of(self, size)
+        let layout = Layout::of(self, size);
+        let is_labelled =
+            |layout: &Layout| layout.spots.values().all(|spot| spot.area.width() >= LABELLED_MIN);
+        if is_labelled(&layout)
+            || layout.spots.len() > DETAILED_NODES_MAX
+            || self.options.has_network
+        {
+            return layout;
+        }
+        let lean = LayoutOptions { has_clients: false, ..self.options };
+        [lean, LayoutOptions { has_bar: false, ..lean }]
+            .into_iter()
+            .map(|options| Layout::of(&LayoutPlan { options, ..self.clone() }, size))
+            .find(is_labelled)
+            .unwrap_or(layout)
     }
 }
 

@@ -169,7 +169,8 @@ pub fn replication(layout: &Layout, master: Placement, replica: Placement) -> Ro
         return between(layout, master, replica);
     }
     if replica.row > master.row + 1 {
-        return around(layout, master, replica, -1.0);
+        let is_at_edge = master.area.left < 16.0;
+        return around(layout, master, replica, if is_at_edge { 1.0 } else { -1.0 });
     }
     let x = master.area.x_at(0.5);
     Route::from(Point::new(x, master.area.bottom))

@@ -32,7 +32,8 @@ pub fn title(sources: &Sources, client: &ClientCard) -> Message {
 
 /// The status text in the header of a client's card, as `[long form, short form]`.
 pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
-    let node = client.node.map(Arg::Node);
+    // The hidden steps of a level use the prompt too, and its node would give them away.
+    let node = client.node.filter(|_| !sources.hides_owners()).map(Arg::Node);
     let unreachable = client
         .unreachable_target
         .as_ref()

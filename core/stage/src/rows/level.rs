@@ -1,14 +1,20 @@
 //! The rows that every card of a level has: a failover in plain words, without flags or epochs.
 
-use hashslot_base::Layer;
-use hashslot_message::{message, plural};
+use hashslot_base::{Layer, SimDuration};
+use hashslot_message::{Arg, message, plural};
 use hashslot_view::scene::{Candidacy, NodeScene, Vote};
 use hashslot_view::shop::ShopState;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim};
+use crate::draw::role_name;
 use crate::failure::Detection;
 use crate::{Sources, duration};
+
+/// The least width of a card whose header names its role.
+const ROLE_WIDTH_MIN: f64 = 90.0;
+/// The default of `min-replicas-max-lag`.
+const DEFAULT_LAG: SimDuration = SimDuration::from_secs(10);
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
@@ -27,19 +33,23 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if node.truth == ProcessStatus::Gone {
         return rows;
     }
-    // A narrow header has no room for the number of slots.
+    // A narrow header has no room for the number of slots, or even for the role.
     let is_idle = node.role == RoleOnStage::Master && node.slots.is_empty();
     if is_idle && sources.is_narrow() && !sources.stage.ring.is_empty() && !sources.hides_owners() {
-        rows.push(Row::plain(5, message!("no slots")));
+        rows.push(Row::tag(5, Tone::Plain, message!("no slots")));
+    } else if sources.layout.area(node.port).is_some_and(|card| card.width() < ROLE_WIDTH_MIN) {
+        rows.push(Row::plain(20, role_name(node.role)));
     }
-    if scene.replicas_min > 0 {
-        let count = scene.replicas_min;
-        let rank = if node.role == RoleOnStage::Master { 8 } else { 18 };
-        let long = plural!(count, "writes need {count} replica", "writes need {count} replicas");
-        let short = plural!(count, "needs {count} replica", "needs {count} replicas");
-        rows.push(Row::plain(rank, long).or(short));
-        rows.push(Row::pair(rank, verbatim("max-lag"), time(scene.lag_max)));
+    // Cards on machines have no replication arrows.
+    if let RoleOnStage::Replica { of: Some(master) } = node.role
+        && sources.layout.has_zones
+        && sources.is_narrow()
+    {
+        rows.push(Row::plain(6, message!("of {master}", master = Arg::Node(master))));
     }
+    rows.extend(
+        write_limits(scene).filter(|_| node.role == RoleOnStage::Master).into_iter().flatten(),
+    );
     rows.extend(scene.missing_key.as_ref().map(|key| {
         Row::new(Kind::Key("absent"), 2, verbatim(key), Some(verbatim("(nil)"))).toned(Tone::Bad)
     }));
@@ -50,6 +60,16 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         rows.push(Row::new(Kind::Key("covered"), 20, message!("keys"), Some(verbatim("?"))));
     }
     rows
+}
+
+/// The two settings that make writes depend on replicas, if either differs from its default.
+fn write_limits(scene: &NodeScene) -> Option<[Row; 2]> {
+    let row = |name: &str, value| {
+        Row::pair(8, verbatim(format!("min-replicas-{name}")), value).or(verbatim(name))
+    };
+    (scene.replicas_min > 0 || scene.lag_max != DEFAULT_LAG).then(|| {
+        [row("to-write", verbatim(scene.replicas_min)), row("max-lag", time(scene.lag_max))]
+    })
 }
 
 fn detection(sources: &Sources, detection: Detection) -> Row {
@@ -76,10 +96,10 @@ fn detection(sources: &Sources, detection: Detection) -> Row {
                 "{count} of {masters} masters say: failed",
                 masters
             );
-            Row::tag(0, if is_failed { Tone::Bad } else { Tone::Warn }, long).or(message!(
-                "failed: {agree} of {masters}",
+            Row::tag(0, if is_failed { Tone::Bad } else { Tone::Warn }, long).or(plural!(
                 agree,
-                masters
+                "{count} says: failed",
+                "{count} say: failed"
             ))
         }
     }

@@ -43,10 +43,12 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     }
     let owner = node.slots.first().and_then(|range| owner_in(&sources.stage.ring, range.first));
     let successor = owner.filter(|&owner| owner != node.port);
-    // A level does not warn of the instant in a handover at which both nodes claim the slots.
-    let is_paused =
-        sources.scene.node(node.port).is_some_and(|scene| scene.replication.are_writes_paused);
-    if let Some(owner) = successor.filter(|_| !is_paused || sources.level.is_none()).map(Arg::Node)
+    // A level does not warn of the instant in a handover or migration when both claim a slot.
+    let is_planned = sources
+        .scene
+        .node(node.port)
+        .is_some_and(|scene| scene.replication.are_writes_paused || !scene.keys.open.is_empty());
+    if let Some(owner) = successor.filter(|_| !is_planned || sources.level.is_none()).map(Arg::Node)
     {
         let row = Row::tag(1, Tone::Bad, message!("same slots as {owner}", owner));
         rows.push(row.or(message!("old master")));

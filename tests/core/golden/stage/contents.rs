@@ -5,6 +5,7 @@ use hashslot_core::lab::{RequestKind, ViewState};
 use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_stage::EstimatedWidths;
+use hashslot_stage::geometry::Size;
 use hashslot_view::shop::{Shop, Tally};
 use libtest_mimic::Trial;
 
@@ -29,6 +30,7 @@ pub fn trials() -> Vec<Trial> {
         a_missing_key_is_drawn_as_nil,
         a_client_is_drawn_on_its_side_of_a_partition,
         an_empty_machine_stays,
+        nodes_keep_their_names_on_a_low_stage,
         a_card_counts_the_keys_that_do_not_fit,
         a_full_node_names_only_its_limit,
     ]
@@ -217,6 +219,18 @@ fn an_empty_machine_stays() {
     let mut run = Run::of("layers: machines", &lines);
     run.then(&["$ kill 7003", "$ place 7003 on m1"]);
     run.assert_says(&["machine m1", "machine m2", "machine m3"]);
+}
+
+fn nodes_keep_their_names_on_a_low_stage() {
+    let lines = [
+        "$ place 7000 7004 on m1",
+        "$ place 7001 7005 on m2",
+        "$ place 7002 7003 on m3",
+        "$ client shop aware via 7000",
+    ];
+    let run = Run::of("layers: machines, clients", &lines);
+    let picture = run.check.draw(&run.shown, Size { height: 270.0, ..PHONE });
+    assert_in_order(&Boxes::of(&picture).into_texts(), &["7000", "7003", "7005"]);
 }
 
 fn a_card_counts_the_keys_that_do_not_fit() {

@@ -4,7 +4,6 @@ mod chart;
 mod lanes;
 
 use hashslot_message::{Message, join_sentences, message, plural};
-use hashslot_view::RoleOnStage;
 use hashslot_view::shop::{Shop, ShopState};
 
 use super::shapes::{group, head, path, rect, text, translate};
@@ -46,7 +45,7 @@ impl ShopCard {
     pub fn of(sources: &Sources) -> Option<ShopCard> {
         let (area, shop) = (sources.layout.shop?, sources.scene.shop.clone().unwrap_or_default());
         let is_covered = sources.cover.is_some();
-        let has_replica = sources.stage.nodes.iter().any(|node| node.role != RoleOnStage::Master);
+        let has_replica = sources.scene.shards.iter().any(|(port, shard)| port != shard);
         let counts_losses = sources.level.is_none() || has_replica || shop.total.lost > 0;
         let mut card =
             ShopCard { area, shop, is_covered, counts_losses, description: String::new() };
