@@ -88,6 +88,27 @@ fn lost_orders_leave_the_sales_of_their_time() {
 }
 
 #[test]
+fn a_loss_without_a_cut_names_its_own_cause() {
+    let taken = "7001> CLUSTER SETSLOT 3300 IMPORTING <id 7000>; \
+        7001> CLUSTER SETSLOT 3300 NODE <id 7001>";
+    for (faults, reason, words) in [
+        ("kill 7000; restart 7000", "lost-restart", "7000 started again"),
+        (taken, "lost-slot", "7001"),
+    ] {
+        let orders = "shop order SET {b}<n> 1; shop open 30/s; run 1s";
+        assert_cause(&day(&format!("{orders}; {faults}; run 4s")), Harm::Lost, reason, words);
+    }
+}
+
+#[test]
+fn the_shop_closes_for_good_when_it_has_written_256_mb() {
+    let mut session = day("shop order SETRANGE b 4000000 x; shop open 100/s; run 2s");
+    assert!((68..=70).contains(&total(&session).sold), "{:?}", total(&session));
+    let refusal = session.execute("$ shop open 1/s").unwrap_err().to_string();
+    assert!(refusal.contains("start a new run"), "{refusal}");
+}
+
+#[test]
 fn after_a_failed_wait_an_order_is_unconfirmed_and_never_lost() {
     let faults = "shop open 30/s; run 1s; cut 7000 7003; run 4s; kill 7000; run 5s";
     assert_cause(&day(faults), Harm::Lost, "lost-link-cut", "from 7000 to its replica 7003");
