@@ -50,12 +50,12 @@ pub(crate) fn close_shop(session: &mut Session) {
 
 /// Whether the shop was last opened for a time, or for a number of customers.
 fn has_limit(session: &Session) -> bool {
-    let openings = session.trace().from(0).filter_map(|event| {
+    let mut openings = session.trace().from(0).filter_map(|event| {
         let EventKind::Step(step) = &event.kind else { return None };
         let Step::Shop(ShopStep::Open { limit, .. }) = &**step else { return None };
         Some(limit.is_some())
     });
-    openings.last().unwrap_or(false)
+    openings.next_back().unwrap_or(false)
 }
 
 fn run_while(session: &mut Session, holds: fn(&Shop) -> bool) {
