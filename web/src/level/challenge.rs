@@ -39,7 +39,8 @@ impl ChallengeView<'_> {
         let choices = challenge.choices.iter().enumerate().map(|(at, one)| self.choice(at, one));
         html! {
             <>
-                <section key="challenge" class="card" id="challenge" tabindex="-1"
+                <section key="challenge" id="challenge" tabindex="-1"
+                    class={classes!("card", task.tools.is_empty().then_some("without-tools"))}
                     aria-label={t!("Your turn")}>
                     <span class="kind">{ t!("Your turn") }</span>
                     <div class="brief">{ prose(&task.text) }</div>
@@ -166,16 +167,16 @@ impl ChallengeView<'_> {
 
     /// The number by which star `at` is judged. It has a unit if the star has several conditions.
     pub fn count(&self, at: usize, star: &StarState) -> Option<String> {
-        let count = star.value?;
+        let count = star.value.filter(|&count| count > 0 || !star.is_met)?;
         Some(match star.measure? {
             Measure::MostMemory | Measure::MostRequests => format!("{count} %"),
-            Measure::Stopped(_) | Measure::RestartsOf(_) => return None,
+            Measure::Stopped(_) | Measure::StoppedMasters | Measure::RestartsOf(_) => return None,
+            Measure::Servers => tn!(count, "{count} server", "{count} servers"),
             _ if self.challenge.stars.get(at)?.wanted.len() == 1 => count.to_string(),
             Measure::Sold => t!("{count} sold", count),
             Measure::Lost => t!("{count} lost", count),
             Measure::TurnedAway => t!("{count} turned away", count),
             Measure::Unconfirmed => t!("{count} unconfirmed", count),
-            Measure::Servers => tn!(count, "{count} server", "{count} servers"),
             Measure::Moves => tn!(count, "{count} move", "{count} moves"),
             Measure::SlotsOn(_) => tn!(count, "{count} slot", "{count} slots"),
             Measure::KeysOn(_) | Measure::MovedKeys => tn!(count, "{count} key", "{count} keys"),

@@ -116,7 +116,7 @@ fn Field(props: &FieldProps) -> Html {
             event.prevent_default();
             let Some(input) = input.cast::<HtmlInputElement>() else { return };
             run.emit(lines(&control, input.value().trim()));
-            input.set_value("");
+            input.select();
         }
     };
     let label = plain(&props.control.label);

@@ -32,7 +32,7 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
                 } else if !level.ran.is_empty() {
                     { markup!("You ran {steps}", steps = steps) }
                 } else if level.challenge.is_some() && has_menus {
-                    { t!("Click a server to see its moves. The clock waits for you.") }
+                    { t!("Choose a server to see its moves. Take your time.") }
                 }
             </span>
         </>

@@ -139,15 +139,15 @@ fn guess_item(index: usize, quiz: &Quiz, props: &Props, client: &LabClient) -> H
             } else if let Some(chosen) = chosen {
                 <p class="said">
                     { markup!("You said: {answer}.", answer = inline_md(&chosen.text)) }{ gap() }
-                    if let Some(feedback) = chosen.feedback.as_ref().filter(|_| is_shown) {
-                        { inline_md(feedback) }{ gap() }
-                    }
                     if right == Some(chosen) {
                         <strong>{ t!("Right!") }</strong>
                     } else if let Some(right) = right {
                         <strong>
                             { markup!("In fact: {answer}.", answer = inline_md(&right.text)) }
                         </strong>
+                    }
+                    if let Some(feedback) = chosen.feedback.as_ref().filter(|_| is_shown) {
+                        { gap() }{ inline_md(feedback) }
                     }
                     if is_shown { { gap() }{ inline_md(&quiz.explanation) } }
                 </p>

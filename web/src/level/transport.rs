@@ -77,7 +77,7 @@ fn button(
     }
 }
 
-/// Renders the keyboard's way through a day that began at `from`. It is visible with the focus.
+/// Renders the way through a day that began at `from`, for a keyboard and for a phone.
 fn slider(shown: &ViewState, from: SimDuration, client: LabClient) -> Html {
     let steps = |at: SimDuration| at.saturating_sub(from).millis().div_ceil(SLIDER_STEP_MS);
     let oninput = move |event: InputEvent| {

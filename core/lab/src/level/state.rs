@@ -6,8 +6,8 @@ use hashslot_lesson::judge::StepOutcome;
 use hashslot_lesson::level::{Action, ChallengeState, Offer};
 use hashslot_message::{Message, binary_fields};
 use hashslot_sim::World;
-use hashslot_view::scene::{KeyFocus, MessageKind, Party};
-use hashslot_view::{hashing, shortened};
+use hashslot_view::scene::{KeyFocus, MessageKind, Party, Scene, scene};
+use hashslot_view::{hashing, shortened, stage};
 use serde::{Deserialize, Serialize};
 
 use crate::sandbox::real_command::real_command;
@@ -102,8 +102,28 @@ impl Workspace {
             self.unseen_actions = 0;
         }
         let level = self.level_state(shown);
+        if level.challenge.is_some() {
+            self.restore_own_exchange(&mut shown.scene);
+        }
         self.simplify_scene(shown, &level);
         shown.level = Some(level);
+    }
+
+    /// Shows the learner's last command and client again, if a hidden step has sent one since.
+    fn restore_own_exchange(&mut self, shown: &mut Scene) {
+        let action = self.displayed_action().filter(|action| action.has_commands());
+        let Some(ended) = action.map(|action| action.span.1) else { return };
+        let until = self.player.session().trace().at(ended + SimDuration::from_micros(1));
+        let mut later = shown.messages.iter().filter(|sent| sent.position >= until);
+        if !later.any(|sent| sent.kind == MessageKind::Command) {
+            return;
+        }
+        self.player.seek(ended);
+        let session = self.player.session();
+        let (world, moments) = (session.world(), &self.milestones[session.current()]);
+        let then = scene((world, session.trace()), moments, &stage(world), until, &[]);
+        (shown.clients, shown.messages, shown.focus) = (then.clients, then.messages, then.focus);
+        self.player.seek(self.cursor.at);
     }
 
     /// The last action with steps that has begun by the displayed time.
@@ -165,19 +185,10 @@ impl Workspace {
         if is_set_up {
             shown.now = None;
         }
-        let (scene, trace) = (&mut shown.scene, self.player.session().trace());
-        // The challenge's hidden steps are part of the action, but come after its span.
-        let own = action.filter(|action| !is_set_up && action.has_commands()).map(|own| own.span);
-        let is_own = |position| {
-            let found = own.zip(trace.get(position));
-            found.is_some_and(|((began, ended), event)| (began..=ended).contains(&event.at))
-        };
-        let is_client = |party: &Party| matches!(party, Party::Client(_));
-        let count = scene.messages.len();
-        scene
-            .messages
-            .retain(|sent| is_own(sent.position) || !is_client(&sent.from) && !is_client(&sent.to));
-        if own.is_none() || count > 0 && scene.messages.is_empty() {
+        let scene = &mut shown.scene;
+        if is_set_up || !action.is_some_and(Action::has_commands) {
+            let is_client = |party: &Party| matches!(party, Party::Client(_));
+            scene.messages.retain(|sent| !is_client(&sent.from) && !is_client(&sent.to));
             scene.focus.clear();
         }
         if action.is_some_and(Action::follows_redirects) {

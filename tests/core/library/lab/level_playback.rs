@@ -128,5 +128,6 @@ fn a_hidden_step_is_not_drawn_as_a_command_of_the_learner() {
         format!("{:?}", lab.shown(RequestKind::CatchUp).scene.messages)
     };
     assert!(ping().contains("PONG"));
-    assert!(!ping().contains("secret"));
+    let second = ping();
+    assert!(second.contains("PONG") && !second.contains("secret"), "{second}");
 }
