@@ -28,7 +28,7 @@ pub fn of_node(nodes: Nodes, incident: &IncidentState, port: u16, is_cluster: bo
     let follow =
         item(message!("Become a replica of ..."), MenuAction::Open(MenuKind::Masters(port)));
     let roles = [
-        simple(Gesture::FailOver, format!("{port}> CLUSTER FAILOVER")),
+        gesture_items::of(Gesture::FailOver, &Object::None, take_over(incident, port)),
         gesture_items::of(Gesture::AddReplica, &Object::None, nodes.add_replica(port)),
         (incident.nodes.len() > 1).then_some(follow),
     ];
@@ -37,6 +37,15 @@ pub fn of_node(nodes: Nodes, incident: &IncidentState, port: u16, is_cluster: bo
         .into_iter()
         .filter_map(|(gesture, verb)| simple(gesture, format!("$ {verb} {port}")));
     [questions, roles, process.collect()].map(section).concat()
+}
+
+/// A known replica is asked again after its failover, so that the cards show the new roles.
+fn take_over(incident: &IncidentState, port: u16) -> Vec<String> {
+    let role =
+        incident.nodes.iter().find(|node| node.port == port).and_then(|node| node.role.as_ref());
+    let is_replica = role.is_some_and(|role| matches!(role.value, RoleOnStage::Replica { .. }));
+    let check = is_replica.then(|| format!("{port}> CLUSTER NODES"));
+    [format!("{port}> CLUSTER FAILOVER")].into_iter().chain(check).collect()
 }
 
 /// The other nodes, with the known masters first.

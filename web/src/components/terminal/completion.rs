@@ -51,6 +51,10 @@ pub fn next_words(sender: &Sender, typed: &str, vocabulary: &Vocabulary) -> (Str
             let found = matches(sender, &whole, vocabulary);
             (whole, found)
         }
+        found if found.len() == 1 && !before.is_empty() => {
+            let words = words_of(sender.split_prompt(before).1);
+            (before.to_owned(), vec![vocabulary.phrase(&words, &found[0])])
+        }
         found => (before.to_owned(), found),
     }
 }
@@ -161,5 +165,13 @@ mod tests {
         let after = |typed| next_words(&Sender::Follow, typed, &vocabulary).1.join(",");
         let typed = ["", "wait", "WAIT 2 ", "WAIT 2 50 ", "dbs"];
         assert_eq!(typed.map(after), ["WAIT", "1,2", "50", "", "DBSIZE"]);
+    }
+
+    #[test]
+    fn arguments_without_a_choice_take_one_tap() {
+        let words = ["WAIT", "1", "50"].map(|word| vec![word.to_owned()]).into();
+        let commands = vec![CommandForm { to: Recipient::Chosen, words }];
+        let vocabulary = Vocabulary { commands, ..vocabulary() };
+        assert_eq!(next_words(&Sender::Follow, "WAIT ", &vocabulary).1, ["1 50"]);
     }
 }

@@ -26,7 +26,7 @@ use yew::prelude::*;
 use super::format_time;
 use super::lesson::{element, scroll_to};
 use crate::hooks::use_is_narrow;
-use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
+use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::level::current_task;
 use crate::locale::t;
@@ -34,7 +34,7 @@ use crate::model::{Action, Activity, Output, Playback, TerminalInput};
 use crate::polling::live_status;
 use crate::{incident, locale};
 use log::Log;
-use prompt::{Prompt, send};
+use prompt::Prompt;
 use screen::{Screen, ScreenAction};
 use sender::Sender;
 use vocabulary::Vocabulary;
@@ -194,8 +194,12 @@ fn use_input(
             Some(TerminalInput::Run { node, lines }) => {
                 connect(node);
                 for line in lines {
-                    screen.dispatch(ScreenAction::Echo(line.clone()));
-                    send(&screen, line, &client);
+                    // Each line is printed with its reply, so that the replies stay apart.
+                    let screen = screen.dispatcher();
+                    client.act_then(RequestKind::Do { line: line.clone() }, move |answer| {
+                        screen.dispatch(ScreenAction::Echo(line));
+                        screen.dispatch(ScreenAction::Response(answer.clone()));
+                    });
                 }
             }
             Some(TerminalInput::Echo { lines, printed }) => {

@@ -235,7 +235,7 @@ fn enter(
 }
 
 /// Sends a script line to the lab, and prints the response.
-pub fn send(screen: &UseReducerHandle<Screen>, line: String, client: &LabClient) {
+fn send(screen: &UseReducerHandle<Screen>, line: String, client: &LabClient) {
     let (dispatch, sender) = (screen.dispatcher(), Sender::after(&line));
     client.act_then(RequestKind::Do { line }, move |answer| {
         let is_connected =

@@ -15,6 +15,8 @@ use crate::sandbox::gestures::Nodes;
 /// The words that are offered before all others, in this order.
 const COMMON: &str = "GET SET CLUSTER NODES INFO CONFIG ROLE DBSIZE WAIT MIGRATE DEL SLOTS \
     KEYSLOT FAILOVER REPLICATE SETSLOT MEET FORGET maxmemory min-replicas-to-write maxclients";
+/// The most characters of a phrase; more do not fit beside Send on a phone.
+const PHRASE_MAX: usize = 30;
 const INFO_SECTIONS: &str = "replication memory clients keyspace stats persistence server";
 
 /// The values that a command can name at the displayed time.
@@ -72,6 +74,19 @@ impl Vocabulary {
             found.sort_by_cached_key(rank);
             found
         })
+    }
+
+    /// Extends `word` by the following ones for which the task leaves no choice, to save taps.
+    pub fn phrase(&self, before: &[&str], word: &str) -> String {
+        let mut phrase = vec![word.to_owned()];
+        loop {
+            let words = before.iter().copied().chain(phrase.iter().map(String::as_str));
+            let (next, text) = (self.of_task(&words.collect::<Vec<_>>()), phrase.join(" "));
+            match next.as_deref() {
+                Some([only]) if text.len() + only.len() < PHRASE_MAX => phrase.push(only.clone()),
+                _ => return text,
+            }
+        }
     }
 
     /// `None` if no command of the task begins with `words`.
