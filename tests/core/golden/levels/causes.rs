@@ -34,7 +34,7 @@ const TOLD: &[(&str, &str, u8, &str)] = &[
     ("09", "requiring the only replica", 2, "too-few-replicas"),
     ("10", "one key at a time", 2, "Keys need not travel alone"),
     ("10", "handing it over before its keys", 0, "key-left-behind"),
-    ("10", "sending customers to a server that is not ready", 2, "redirect-loop"),
+    ("10", "sending customers to a server that is not ready", 1, "redirect-loop"),
     ("11", "two more masters", 0, "hot-key"),
     ("11", "replicas that nobody asks", 0, "hot-key"),
     ("11", "the busy master keeps all its orders", 2, "overloaded"),
