@@ -129,7 +129,12 @@ pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
         }
         Action::Prediction(steps) => prediction::of_recording(&place, &parse_lines(steps)?),
         Action::PredictStep => prediction::of_written_step(text, line),
-        Action::Quiz => Ok(place.insert(&fenced("quiz", [QUESTION, QUIZ_OPTIONS]), Some(QUESTION))),
+        Action::Quiz => {
+            // Only prose can follow a challenge.
+            let last = parse(text).ok().and_then(|level| Some(level.challenge()?.1.line - 1));
+            let place = Place::at(text, insertion_line(text, line).min(last.unwrap_or(usize::MAX)));
+            Ok(place.insert(&fenced("quiz", [QUESTION, QUIZ_OPTIONS]), Some(QUESTION)))
+        }
         Action::Goal(steps) => goal::of_recording(&place, &parse_lines(steps)?),
         Action::Task(steps) => task::of_recording(&place, &parse_lines(steps)?),
         Action::Incident(steps) => incident::of_recording(&place, &parse_lines(steps)?),
