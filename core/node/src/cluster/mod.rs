@@ -222,7 +222,7 @@ impl Mode for Cluster {
         let profile = self.profile;
         let mut entries = commands::subcommands_of(&profile);
         let entry =
-            entries.find(|entry| std::ptr::eq(&entry.spec, command)).expect("it is of this table");
+            entries.find(|entry| entry.spec.name == command.name).expect("it is of this table");
         let reply = (entry.run)(self, client, args, server).unwrap_or_else(|error| error);
         // Subscribers are notified before the reply is sent.
         self.close_shard_channels(server);

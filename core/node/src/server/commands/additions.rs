@@ -17,10 +17,10 @@ pub struct Additions {
     server: &'static [&'static [ServerCommand]],
 }
 
-/// Compares the tables by address.
+/// Compares the commands by name, because each use of a constant table may have its own address.
 impl PartialEq for Additions {
     fn eq(&self, other: &Additions) -> bool {
-        std::ptr::eq(self.data, other.data) && std::ptr::eq(self.server, other.server)
+        self.specs().map(|spec| spec.name).eq(other.specs().map(|spec| spec.name))
     }
 }
 
