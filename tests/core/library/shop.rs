@@ -91,10 +91,10 @@ fn lost_orders_leave_the_sales_of_their_time() {
 fn a_loss_without_a_cut_names_its_own_cause() {
     let taken = "7001> CLUSTER SETSLOT 3300 IMPORTING <id 7000>; \
         7001> CLUSTER SETSLOT 3300 NODE <id 7001>";
-    for (faults, reason, words) in [
-        ("kill 7000; restart 7000", "lost-restart", "7000 started again"),
-        (taken, "lost-slot", "7001"),
-    ] {
+    let unsaved = "config 7000 appendonly no; run 1s; kill 7000; restart 7000";
+    for (faults, reason, words) in
+        [(unsaved, "lost-restart", "7000 started again"), (taken, "lost-slot", "7001")]
+    {
         let orders = "shop order SET {b}<n> 1; shop open 30/s; run 1s";
         assert_cause(&day(&format!("{orders}; {faults}; run 4s")), Harm::Lost, reason, words);
     }
