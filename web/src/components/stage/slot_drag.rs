@@ -222,12 +222,15 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
     })
 }
 
-/// Draws a grip at the first slots of each master, to show that the bar can be dragged.
+/// Draws a grip at the first slots of each master, to show that the bar can be dragged. It points
+/// into the range, so that it is not taken for a movable border.
 fn resting_grips(Props { shown, layout, .. }: &Props) -> Html {
     let grip = |range: &SlotRange| {
-        let x = layout.slot_x(range.first.number().into()) + DRAG_MIN / 2.0;
-        let centre = Point::new(x, layout.bar.centre().y);
-        rect("grip", Rect::around(centre, DRAG_MIN, layout.bar.height() + 8.0), 4.0)
+        let x = layout.slot_x(range.first.number().into());
+        let y = layout.bar.centre().y;
+        let half = layout.bar.height() / 2.0 + 4.0;
+        let d = format!("M{x},{}l{DRAG_MIN},{half}l-{DRAG_MIN},{half}z", y - half);
+        html! { <path class="grip" stroke-linejoin="round" {d} /> }
     };
     shown.stage.nodes.iter().filter_map(|node| node.slots.first()).map(grip).collect()
 }
