@@ -30,7 +30,7 @@ const STREAKS_EXAMINED_MAX: usize = 12;
 /// Covers the time between a customer's arrival and the node's reply.
 const LATENCY: SimDuration = SimDuration::from_millis(2);
 
-/// What is to be explained.
+/// The kind of harm to explain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Harm {
     /// Customers were not served.
@@ -54,7 +54,7 @@ pub struct Explanation {
     pub node: Option<Port>,
     /// The size of the harm, from all causes.
     pub headline: Message,
-    /// What happened, and why that did harm. Times count from the shop's opening.
+    /// The cause and its effect. Times count from the shop's opening.
     pub text: Message,
 }
 

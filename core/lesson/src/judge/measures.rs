@@ -11,7 +11,7 @@ use hashslot_view::scene::request_counts;
 use super::Evidence;
 use crate::format::Measure;
 
-/// What the measures need to know about the exercise so far, beyond its steps.
+/// The state of an exercise that the measures read, besides its steps.
 #[derive(Clone, Copy, Default)]
 pub struct Counters<'a> {
     /// The nodes that were replicas when it began.

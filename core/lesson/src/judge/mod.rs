@@ -60,7 +60,7 @@ impl<'a> From<&'a RequirementKind> for Criterion<'a> {
     }
 }
 
-/// What an exercise is judged by.
+/// The evaluator's input: a run, the outcomes of its steps, and counters.
 pub(crate) struct Evidence<'a> {
     /// The run, at the instant that is judged.
     pub session: &'a Session,

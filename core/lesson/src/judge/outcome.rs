@@ -113,7 +113,7 @@ impl StepOutcome {
         self.redirects_followed + u32::from(is_redirect)
     }
 
-    /// What the step costs in `goal`. A rejected step costs nothing.
+    /// The step's cost in `goal`. A rejected step costs nothing.
     pub(crate) fn cost(&self, goal: &Goal) -> u32 {
         if self.refusal.is_some() { 0 } else { goal.price(&self.step, self.redirects_followed) }
     }

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{Score, StarState};
 use crate::format::Move;
 
-/// What a learner can do with a challenge, besides making moves.
+/// A request to a challenge, other than a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[allow(missing_docs, reason = "fields are described with their variant")]

@@ -17,7 +17,7 @@ pub struct StarState {
     /// The number of its first comparison that fails, or else of its first. Without a comparison,
     /// how many of its several conditions hold.
     pub value: Option<u64>,
-    /// What `value` counts, if it is the number of a comparison.
+    /// The measure of `value`, if it is the number of a comparison.
     pub measure: Option<Measure>,
 }
 

@@ -10,7 +10,7 @@ use crate::level::{
 };
 use crate::{Mode, Refusal, RunnerRequest, STEP_GAP, refusal};
 
-/// What outlasts a try. Undo does not change it.
+/// The state that persists across tries. Undo does not change it.
 #[derive(Default)]
 pub(super) struct Tries {
     chosen: Vec<usize>,

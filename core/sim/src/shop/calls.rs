@@ -38,7 +38,7 @@ enum Phase {
     },
 }
 
-/// What a connection is in use for.
+/// The pending request on a connection.
 #[derive(Clone, Debug)]
 pub(super) struct Call {
     node: Endpoint,

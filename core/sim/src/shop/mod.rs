@@ -32,7 +32,7 @@ use router::Router;
 /// The shop closes when it has written this much, because values are really stored.
 const WRITTEN_BYTES_MAX: u64 = 256 << 20;
 
-/// What the [`ShopStep`]s have set.
+/// The shop's configuration, set by [`ShopStep`]s.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
     /// The template of a customer's command.

@@ -52,7 +52,7 @@ impl LessonNeeds {
     }
 }
 
-/// What a lesson, or the challenge of a level, asks of the stage.
+/// The stage configuration of a lesson or a challenge.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StageSetup {
     /// The initial layers.

@@ -9,7 +9,7 @@ use super::{TaskCondition, WrittenMove};
 use crate::format::predict::read_counter;
 use crate::format::{FrontMatter, Markdown, Stage, setup_of};
 
-/// What a challenge has beyond a task.
+/// The fields that make a task a challenge.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Challenge {
     /// The initial nodes, if they differ from the lesson's.
@@ -40,7 +40,7 @@ pub struct Challenge {
 /// A star of a challenge.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Star {
-    /// What it asks for.
+    /// The star's description.
     pub text: Markdown,
     /// The conditions, which must all hold at the end.
     pub wanted: Vec<TaskCondition>,
@@ -71,9 +71,9 @@ pub struct Decision {
 /// An option of a `choice:`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DecisionOption {
-    /// What the learner reads.
+    /// The option's label.
     pub label: Markdown,
-    /// What replaces the variable.
+    /// The value of the choice's variable.
     pub text: String,
 }
 
@@ -86,7 +86,7 @@ pub struct HiddenStep {
     pub text: String,
 }
 
-/// What a variable such as `<master of SLOT>` stands for.
+/// The node or machine that a variable such as `<master of SLOT>` stands for.
 #[derive(Clone, Copy)]
 pub(crate) enum SlotRole {
     Master,
