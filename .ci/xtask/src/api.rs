@@ -327,6 +327,7 @@ fn argument(parameter: &Value) -> Result<String> {
         "Into" if bound.to_string().contains("SocketAddr") => {
             "any::<std::net::SocketAddr>()".into()
         }
+        "Into" if bound.to_string().contains("Option") => "None".into(),
         "AsRef" | "Into" | "ToString" | "fmt::Display" => "\"\"".into(),
         "IntoIterator" => "[]".into(),
         "Stage" => "any::<hashslot::real::Cluster>()".into(),
