@@ -4,16 +4,23 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use hashslot_tests::browser::{Browser, Build, BuildServer, Page};
+use hashslot_core::lab::BUILTIN_LEVELS;
+use hashslot_tests::browser::{Browser, Build, BuildServer, InputDevice, Page, Theme};
 use hashslot_tests::released::{new_release, read, releases};
 use serde_json::{Value, json};
 
 use super::course::publish;
+use super::level_player::{Player, way};
 use super::platform::{STATUS, answer, blank, launch, leave, new_student, scored_package};
 use super::reading::SITE;
 
 const MANIFEST: &str = "read/files.txt";
 const SUSPEND_DATA: &str = "cmi.suspend_data";
+const LOCATION: &str = "cmi.core.lesson_location";
+/// Returns the stars of each level that has one on the course page.
+const STARS: &str = "return Object.fromEntries([...document.querySelectorAll('li .star-row')]
+    .map((row) => [row.closest('li').dataset.key, row.textContent.split('\u{2605}').length - 1])
+    .filter(([, stars]) => stars));";
 
 /// The file with this name of each release that has one.
 fn files_named(name: &str) -> Vec<PathBuf> {
@@ -37,6 +44,14 @@ async fn restore(page: &Page, build: &Build, kept: &Value, storage: &str) -> Bui
     page.goto(&format!("{}favicon.svg", server.url)).await;
     page.evaluate(&format!("Object.assign({storage}, {});", kept[storage])).await;
     server
+}
+
+/// `kept` without the keys of its local storage that contain `part`, of which there must be one.
+fn without(kept: &Value, part: &str) -> Value {
+    let mut rest = kept.clone();
+    rest["localStorage"].as_object_mut().unwrap().retain(|key, _| !key.contains(part));
+    assert_ne!(rest, *kept, "{part}");
+    rest
 }
 
 #[test]
@@ -123,6 +138,14 @@ async fn points_are_read_from_the_platform_alone_and_from_the_browser_alone() {
         }
         launch(&page, &school, &new_student("ann")).await;
         assert_eq!(leave(&page, 0).await[STATUS], "incomplete", "a new attempt");
+
+        // The platform's id of the attempt finds the progress, whichever attempt was here last.
+        let Some(attempt) = kept["record"].get(LOCATION) else { continue };
+        let school = restore(&page, &build, &without(&kept, "@ann attempt"), "localStorage").await;
+        let mut named = new_student("ann");
+        named[LOCATION] = attempt.clone();
+        launch(&page, &school, &named).await;
+        assert_eq!(leave(&page, 50).await[STATUS], "completed");
     }
 }
 
@@ -140,4 +163,112 @@ async fn a_level_that_was_won_before_it_had_a_challenge_stays_won() {
     page.find("#to-challenge").await;
     page.goto(&format!("{}lessons.html", server.url)).await;
     page.find("[data-key=a-server-dies][data-state=done]").await;
+}
+
+/// Wins the second and the sixth level, and stores the browser's storage and the link to the stars.
+async fn store_stars(browser: &Browser, build: &Build, path: &Path) {
+    let server = BuildServer::start(build);
+    let url = |level: usize| format!("{}#lesson={}", server.url, BUILTIN_LEVELS[level].id);
+    let open =
+        async |level| Player::open(browser, &url(level), InputDevice::Mouse, Theme::Light).await;
+    let mut stars = json!({});
+    for level in [1, 5] {
+        let player = open(level).await;
+        for gesture in way(level) {
+            player.make(&gesture).await;
+        }
+        assert!(player.has_won().await);
+        stars[BUILTIN_LEVELS[level].id] = 3.into();
+    }
+    let player = open(BUILTIN_LEVELS.len() - 1).await;
+    for button in ["#to-challenge", "#skip-challenge", ".next", "#finale summary"] {
+        player.page.wait_until_stable().await;
+        player.press(button).await;
+    }
+    let link = player.page.evaluate("return document.querySelector('#link').value;").await;
+    let link = link.as_str().unwrap().strip_prefix(&server.url).unwrap();
+    store(&player.page, path, json!({ "link": link, "stars": stars })).await;
+}
+
+#[tokio::test]
+async fn stars_are_read_from_the_browser_alone_and_from_a_link_alone() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let build = Build::of_site();
+    if let Some(release) = new_release() {
+        store_stars(&browser, &build, &release.join("stars.json")).await;
+    }
+    let page = blank(&browser).await;
+    for path in files_named("stars.json") {
+        let kept: Value = read(&path).parse().unwrap();
+        let own = restore(&page, &build, &kept, "localStorage").await;
+        let other = BuildServer::start(&build);
+        for (server, address) in [(own, "lessons.html"), (other, kept["link"].as_str().unwrap())] {
+            page.goto(&format!("{}{address}", server.url)).await;
+            page.find("li .star-row").await;
+            assert_eq!(page.evaluate(STARS).await, kept["stars"], "{address}");
+        }
+    }
+}
+
+/// The site of `course`, with `old` replaced by `new` in its first lesson.
+fn edited(course: &Path, old: &str, new: &str) -> Build {
+    let (folder, file) = (tempfile::tempdir().unwrap(), "01-right.md");
+    fs::write(folder.path().join(file), read(&course.join(file)).replace(old, new)).unwrap();
+    scored_package(folder.path())
+}
+
+/// The student has finished the first lesson of `course/`, and has come back after its correction.
+#[tokio::test]
+async fn the_marks_of_published_and_replaced_texts_are_read() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let page = blank(&browser).await;
+    let open = async |server: &BuildServer| {
+        page.goto("about:blank").await;
+        page.goto(&format!("{}index.html#file=01-right", server.url)).await;
+    };
+    if let Some(release) = new_release() {
+        let course = release.join("course");
+        let mut server = BuildServer::start(&edited(&course, "a teacher", "a taecher"));
+        open(&server).await;
+        answer(&page, "A", 0).await;
+        page.wait_for_value("return Object.values(localStorage).some((it) => /^done /.test(it));")
+            .await;
+        server.serve(&scored_package(&course));
+        open(&server).await;
+        page.wait_for_value(
+            "return Object.values(localStorage).filter((it) => /^done /.test(it))[1];",
+        )
+        .await;
+        store(&page, &release.join("revised.json"), json!({})).await;
+    }
+    for path in files_named("revised.json") {
+        let (kept, course) = (read(&path).parse().unwrap(), path.with_file_name("course"));
+        let same = scored_package(&course);
+        for (kept, count) in
+            [(&kept, "in 1 lesson:"), (&without(&kept, " replaced "), "in 2 lessons:")]
+        {
+            let server = restore(&page, &same, kept, "localStorage").await;
+            open(&server).await;
+            page.find("#the-end").await;
+            page.click("#lessons summary").await;
+            page.click("#hand-in").await;
+            page.wait_for_text("#hand-in-sheet", count).await;
+        }
+        // A text for another server takes over the work only in a text that came from the site.
+        let upgraded = edited(&course, "7.0", "8.8");
+        let latest = without(&kept, &format!(" lesson {}", replaced_key(&kept)));
+        for (kept, shown) in
+            [(&latest, "#the-end"), (&without(&latest, " published "), ".quiz .commit")]
+        {
+            let server = restore(&page, &upgraded, kept, "localStorage").await;
+            open(&server).await;
+            page.find(shown).await;
+        }
+    }
+}
+
+/// The key of the text that a revision has replaced.
+fn replaced_key(kept: &Value) -> &str {
+    let mut keys = kept["localStorage"].as_object().unwrap().keys();
+    keys.find_map(|key| Some(key.split_once(" replaced ")?.1)).unwrap()
 }

@@ -12,12 +12,12 @@ use serde_json::Value;
 use super::counts;
 use super::follower::Follower;
 
-const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1
+pub const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1
 misconception: M\ncluster: { masters: 3, node-timeout: 2s }\n---\n\n";
 const TASK: &str =
     "```level-task\nStop.\ntools: stop\nwhen: stopped nodes >= 1\nsolution: stop 7000\n```\n";
 /// Each stopped node is a star.
-const CHALLENGE: &str = "```level-challenge\nStop.\nday: run 1s\ntools: stop
+pub const CHALLENGE: &str = "```level-challenge\nStop.\nday: run 1s\ntools: stop
 star: One\n  stopped nodes >= 1\nstar: Two\n  stopped nodes >= 2\nstar: All\n  stopped nodes >= 3
 solution: stop 7000\n  stop 7001\n  stop 7002\nwrong: one\n  stop 7000\n```\n";
 
@@ -25,7 +25,7 @@ fn send(lab: &mut Follower, request: ChallengeRequest) {
     lab.ask(RequestKind::Level(LevelRequest::Challenge(request)));
 }
 
-fn earn(lab: &mut Follower, stars: u16) {
+pub fn earn(lab: &mut Follower, stars: u16) {
     send(lab, Restart);
     for port in 7000..7000 + stars {
         lab.ask(RequestKind::Do { line: format!("$ kill {port}") });
@@ -34,7 +34,7 @@ fn earn(lab: &mut Follower, stars: u16) {
 }
 
 /// What the page reports.
-fn solution(lab: &mut Follower, text: &str) -> Solution {
+pub fn solution(lab: &mut Follower, text: &str) -> Solution {
     let (shown, lesson) = (lab.shown(), Lesson::parse("", text).unwrap());
     let blocks = solved_blocks(&shown).into_iter().chain(stars_marker(&lesson, &shown.lesson));
     Solution { lesson: own_key(text), blocks: blocks.collect(), lab: lab.link() }

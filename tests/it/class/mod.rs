@@ -1,6 +1,6 @@
 //! The server of a live class, with scripted pages.
 
-mod challenges;
+pub mod challenges;
 mod durability;
 pub mod follower;
 mod following;

@@ -13,6 +13,7 @@ use hashslot_tests::{binary, root};
 use serde::{Deserialize, Serialize};
 
 use super::{assert_state, new_release, read, stored};
+use crate::class::challenges::{CHALLENGE, FRONT, earn, solution};
 use crate::class::follower::Follower;
 
 /// The state of a class after its journal was replayed.
@@ -28,9 +29,10 @@ fn a_class_continues_from_its_journal() {
     let mut server = ClassServer::start();
     if let Some(folder) = new_release() {
         store_journal(&folder.join("classes"));
+        store_stars(&folder.join("classes"));
     }
     let journals = stored("classes", "journal");
-    assert!(journals.len() >= 3, "{journals:?}");
+    assert!(journals.len() >= 5, "{journals:?}");
     for path in journals {
         server.kill();
         fs::copy(&path, server.folder().join(".journal")).unwrap();
@@ -104,6 +106,52 @@ fn a_journal_gives_the_same_gradebook() {
     }
 }
 
+/// Each student has sent one star, and then the best try. Without its stars in the journal, that
+/// try would not be replayed after a hand-in with one star.
+#[test]
+fn the_stars_in_a_journal_count_beside_a_worse_hand_in() {
+    let classes = root().join("tests/released/b88f95fd/classes");
+    let folder = tempfile::tempdir().unwrap();
+    fs::copy(classes.join("stars.journal"), folder.path().join(".journal")).unwrap();
+    let mut lab = Follower::open(&read(&classes.join("stars.md")));
+    earn(&mut lab, 1);
+    for number in 0..3 {
+        let file = folder.path().join(format!("00{}-Student-{number}.lab", number + 1));
+        let hand_in = format!("hashslot course 1\nstudent Student {number}\n{}\n", lab.link());
+        fs::write(file, hand_in).unwrap();
+    }
+    let mut command = Command::new(binary());
+    let output = command.arg("results").arg(folder.path()).arg("--json").output().unwrap();
+    let rows = String::from_utf8(output.stdout).unwrap();
+    let stars = |row: &str| {
+        let row: serde_json::Value = row.parse().unwrap();
+        row["work"]["tasks"][0]["stars"].as_u64()
+    };
+    assert_eq!(Vec::from_iter(rows.lines().map(stars)), [1, 2, 3].map(Some), "{rows}");
+}
+
+/// Holds a class in which three students get one, two and three stars, and stores it.
+fn store_stars(folder: &Path) {
+    let text = format!("{FRONT}{CHALLENGE}");
+    let server = ClassServer::teaching(&text);
+    for best in 1..=3 {
+        let (mut page, mut lab) = (server.student(usize::from(best) - 1).0, Follower::open(&text));
+        for stars in [1, best] {
+            earn(&mut lab, stars);
+            assert_eq!(page.ask(&Request::Solve(solution(&mut lab, &text))), Message::Done);
+        }
+    }
+    store_class(&server, &text, &folder.join("stars"));
+}
+
+/// Stores the lesson, the journal and the gradebook of a class, as `path` with three extensions.
+fn store_class(server: &ClassServer, lesson: &str, path: &Path) {
+    fs::create_dir_all(path.parent().unwrap()).unwrap();
+    fs::write(path.with_extension("md"), lesson).unwrap();
+    fs::copy(server.folder().join(".journal"), path.with_extension("journal")).unwrap();
+    fs::write(path.with_extension("csv"), server.results(&["--gradebook"])).unwrap();
+}
+
 /// Holds a short class with every kind of record, and stores its journal, lesson and gradebook.
 fn store_journal(folder: &Path) {
     let text = with_goal(LESSON);
@@ -146,8 +194,5 @@ fn store_journal(folder: &Path) {
     }
     // Her second device has the token with which the test comes back.
     join(0, "Ann Lee");
-    fs::create_dir_all(folder).unwrap();
-    fs::write(folder.join("every-record.md"), &text).unwrap();
-    fs::copy(server.folder().join(".journal"), folder.join("every-record.journal")).unwrap();
-    fs::write(folder.join("every-record.csv"), server.results(&["--gradebook"])).unwrap();
+    store_class(&server, &text, &folder.join("every-record"));
 }

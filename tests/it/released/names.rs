@@ -108,6 +108,7 @@ fn the_fields_of_json_stay() {
         &["results", "tests/released/6928b8e/results", "--json"],
         &["results", "tests/released/3bca6030/results", "--json"],
         &["results", "tests/released/27465941/results", "--json"],
+        &["results", "tests/released/b88f95fd/results", "--json"],
         &["run", "where-is-my-key", "--json"],
         &["sweep", "replicas", "1", "--runs", "2", "--json"],
     ] {

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use hashslot_core::lesson::{Block, Lesson};
+use hashslot_core_tests::root;
 use hashslot_lab::reading::{Collection, Moment, PageId};
-use hashslot_pages::{Article, Figure, answer_texts, figure_mistakes};
+use hashslot_pages::{Article, Figure, Options, Page, Site, answer_texts, figure_mistakes};
 
 use super::{assert_state, new_release, read, stored};
 
@@ -36,6 +37,37 @@ fn a_stored_figure_has_the_same_caption_and_steps() {
             })
         };
         assert_state(&path, &figures.into_iter().map(describe).collect::<Vec<_>>());
+    }
+}
+
+/// The wording of rows may change, so this looks only for what each line of a block asks for.
+#[test]
+fn each_line_of_a_stored_sequence_still_has_its_effect() {
+    let text = read(&root().join("tests/released/b88f95fd/figures/sequences.md"));
+    let site = Site::built_in(Options::default());
+    let pictures = |text: &str| -> Vec<String> {
+        let lesson = Lesson::parse("stored.md", text).unwrap();
+        let article = Article::new(PageId::new(Collection::Course, "stored"), lesson);
+        let html = String::from_utf8(site.render(Page::Article(&article)).remove(0).1).unwrap();
+        let words = html.split("in words</summary>").skip(1);
+        words.map(|rest| rest.split_once("</details>").unwrap().0.to_owned()).collect()
+    };
+    let stored = pictures(&text);
+    assert_eq!(stored.len(), 4);
+    let places = ["7002: the owner of the slot", "MOVED", "7000: not my slot", "7002: no such key"]
+        .map(|part| stored[0].find(part).expect(part));
+    assert!(places.is_sorted(), "{}", stored[0]);
+    for (old, new) in [
+        ("hide: PING\n", ""),
+        ("cli, 7000, 7003, 7001", "cli, 7000, 7003"),
+        ("replication, ", ""),
+        ("failure, ", ""),
+        (", election", ""),
+        ("sync, ", ""),
+        ("acks, ", ""),
+        ("gossip, ", ""),
+    ] {
+        assert_ne!(pictures(&text.replace(old, new)), stored, "{old}");
     }
 }
 

@@ -10,6 +10,7 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::sim::session::Session;
 use hashslot_core::store::dataset_digest;
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lesson::level::ChallengeState;
 use serde::{Deserialize, Serialize};
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a
@@ -62,6 +63,8 @@ pub struct State {
     /// The number of actions in a level, and whether each condition of its task holds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub level: Option<(usize, Vec<bool>)>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    challenge: Option<Tries>,
 }
 
 impl State {
@@ -114,7 +117,36 @@ impl State {
                 sandbox.log.into_iter().map(|entry| (entry.step, entry.printed)).collect()
             }),
             incident: shown.incident.map(Attempt::of),
+            challenge: shown
+                .level
+                .as_ref()
+                .and_then(|level| level.challenge.as_ref())
+                .map(Tries::of),
             level: shown.level.map(|level| (level.actions, level.met)),
+        }
+    }
+}
+
+/// A learner's tries at a challenge.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+struct Tries {
+    chosen: Vec<usize>,
+    moves: u32,
+    /// Whether each star is met, if the current try is over.
+    stars: Option<Vec<bool>>,
+    best: u8,
+    tries: u32,
+}
+
+impl Tries {
+    fn of(state: &ChallengeState) -> Tries {
+        let checks = state.result.as_ref().map(|score| &score.checks);
+        Tries {
+            chosen: state.chosen.clone(),
+            moves: state.moves,
+            stars: checks.map(|checks| checks.iter().map(|star| star.is_met).collect()),
+            best: state.best,
+            tries: state.tries,
         }
     }
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::{BuiltinLesson, Pause, Player, RequestKind, ResponseKind, paste_link};
-use hashslot_core::lesson::{Block, Lesson};
+use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_core::sim::session::{Ending, Session};
 use hashslot_core_tests::root;
 use hashslot_core_tests::test_lab::TestLab;
@@ -21,7 +21,7 @@ use crate::lab::links::forged;
 #[test]
 fn a_stored_link_opens_to_the_same_state() {
     let links = stored("links", "txt");
-    assert!(links.len() >= 168, "{} links", links.len());
+    assert!(links.len() >= 247, "{} links", links.len());
     for path in links {
         let found = State::of(&read(&path), &path.display().to_string());
         update_state(&path, &found);
@@ -64,6 +64,22 @@ fn a_link_from_the_middle_of_a_block_opens_there_and_one_press_finishes_the_bloc
     assert!(checked >= 20, "{checked} links are in the middle of a block");
 }
 
+/// The link waits at a question that a revision has put before two answered ones.
+#[test]
+fn the_pending_answers_of_a_link_count_when_their_questions_are_reached() {
+    let link = read(&root().join("tests/released/b88f95fd/links/pending-work.txt"));
+    let mut page = TestLab::new();
+    assert!(page.open("link", &link).shown.lesson.verdicts.is_empty());
+    page.shown(RequestKind::ChooseAll { options: vec![0] });
+    let end = page.play_until(|shown| shown.lesson.pause == Pause::Over);
+    let chosen = |verdict| match verdict {
+        RunnerRequest::QuizVerdict { chosen, .. } => chosen,
+        other => panic!("{other:?}"),
+    };
+    // `play_until` would have chosen the first option.
+    assert_eq!(Vec::from_iter(end.lesson.verdicts.values().cloned().map(chosen)), [[0], [1], [0]]);
+}
+
 /// Plays each text once, and not those that are still built in: other tests play these.
 #[test]
 fn a_stored_lesson_is_still_right() {
@@ -100,7 +116,7 @@ fn each_kind_of_stored_assertion_is_still_checked() {
 #[test]
 fn a_stored_run_is_played_to_the_same_end() {
     let runs = stored("sessions", "session");
-    assert!(runs.len() >= 29, "{} runs", runs.len());
+    assert!(runs.len() >= 42, "{} runs", runs.len());
     let mut torn = 0;
     for path in runs {
         let text = read(&path);

@@ -15,6 +15,7 @@ use hashslot_core::lab::{
 };
 use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::{SimDuration, Version};
+use hashslot_core_tests::incident::{self, CAUSES, FULL, REPAIR};
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::Player;
 use hashslot_lesson::level::{ActionKind, ChallengeRequest};
@@ -129,6 +130,10 @@ impl Writer {
             ("own-lesson", own_lesson(1)),
             ("own-lesson-of-200-kb", own_lesson(4_000)),
             ("undo-in-a-level", undo_in_a_level()),
+            ("tries-at-a-challenge", tries_at_a_challenge()),
+            ("shop", shop()),
+            ("sandbox-on-a-copy", sandbox_on_a_copy()),
+            ("pending-work", pending_work()),
             ("tried-remedy", tried_remedy()),
             ("sandbox", sandbox(Sandbox::default().shape, Version::Redis8_8)),
             ("sandbox-of-sentinels", sandbox(sentinels, Version::Valkey9)),
@@ -154,6 +159,21 @@ impl Writer {
         page.shown(RequestKind::Incident(IncidentRequest::GiveUpThenAsk));
         page.shown(RequestKind::Incident(IncidentRequest::NameCause { option: Some(1) }));
         self.link("named-cause", &mut page);
+
+        let mut page = incident::opened(&format!("{FULL}\n{CAUSES}"));
+        page.print(REPAIR);
+        incident::ask(&mut page, IncidentRequest::DeclareThenAsk);
+        incident::ask(&mut page, IncidentRequest::NameCause { option: Some(0) });
+        incident::ask(&mut page, IncidentRequest::Improve);
+        page.print("7002> CONFIG REWRITE");
+        self.link("improving-incident", &mut page);
+        incident::ask(&mut page, IncidentRequest::DeclareThenAsk);
+        self.link("improved-incident", &mut page);
+
+        let mut page = tries_at_a_challenge();
+        challenge(&mut page, ChallengeRequest::Restart);
+        challenge(&mut page, ChallengeRequest::Skip);
+        self.link("skipped-challenge", &mut page);
     }
 
     fn drafts(&self) {
@@ -211,6 +231,93 @@ fn undo_in_a_level() -> TestLab {
     pass_guess(&mut page);
     act(&mut page, &["> SET b 1"]);
     page.shown(RequestKind::Level(LevelRequest::Undo));
+    page
+}
+
+fn challenge(page: &mut TestLab, request: ChallengeRequest) {
+    page.shown(RequestKind::Level(LevelRequest::Challenge(request)));
+    page.shown(RequestKind::CatchUp);
+}
+
+/// A lesson of three masters with these blocks.
+fn text_with(blocks: &str) -> String {
+    format!(
+        "---\nformat: 1\nredis: \"7.0\"\ntitle: Mine\nabout: A lesson of a teacher.\nminutes: 1\n\
+         misconception: None.\ncluster: {{ masters: 3, node-timeout: 2s }}\n---\n\n{blocks}"
+    )
+}
+
+/// A challenge after three tries, of which the last has a choice and two stars.
+fn tries_at_a_challenge() -> TestLab {
+    let level = text_with(
+        "```level-challenge\nStop them.\nchoice: span | How long?\n  short | 1s\n  long | 3s\n\
+         day: run <span>\ntools: stop\nstar: One\n  stopped nodes >= 1\n\
+         star: Two\n  stopped nodes >= 2\nstar: All\n  stopped nodes >= 3\n\
+         solution: stop 7000\n  stop 7001\n  stop 7002\nwrong: one\n  stop 7000\n```\n",
+    );
+    let mut page = TestLab::new();
+    page.open("mine.md", &level);
+    challenge(&mut page, ChallengeRequest::Begin);
+    act(&mut page, &["$ kill 7002"]);
+    challenge(&mut page, ChallengeRequest::Finish);
+    challenge(&mut page, ChallengeRequest::Restart);
+    challenge(&mut page, ChallengeRequest::Choose { choice: 0, option: 1 });
+    act(&mut page, &["$ kill 7000"]);
+    challenge(&mut page, ChallengeRequest::Finish);
+    challenge(&mut page, ChallengeRequest::Retry);
+    act(&mut page, &["$ kill 7001"]);
+    challenge(&mut page, ChallengeRequest::Finish);
+    page
+}
+
+/// A lab with every form of the verb `shop`, each of which is followed by customers.
+fn shop() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    for form in [
+        "open 30/s",
+        "order SET order:<n> paid",
+        "numbers 8",
+        "browse 80% GET order:1",
+        "reads replicas",
+        "wait 1",
+        "wait 2 100ms",
+        "capacity 5/s",
+        "capacity none",
+        "reads masters",
+        "browse none",
+        "numbers none",
+        "close",
+        "open 20/s for 5 customers",
+        "open 20/s for 200ms",
+    ] {
+        page.print(&format!("$ shop {form}"));
+        page.print("$ run 500ms");
+    }
+    page
+}
+
+/// A sandbox on the copy of a cluster that has a key and has lost a master.
+fn sandbox_on_a_copy() -> TestLab {
+    let source = text_with("```lab setup\n7002> SET foo 1\nOK\n$ kill 7000\n$ run 1s\n```\n");
+    let mut page = TestLab::new();
+    page.shown(RequestKind::OpenCopy { source });
+    page.print("7002> GET foo");
+    page.shown(RequestKind::Elapse { span: SimDuration::from_secs(1) });
+    page
+}
+
+/// A lab that waits at a new first question, with the answers to the two questions after it.
+fn pending_work() -> TestLab {
+    let quiz = |name| format!("```quiz\nIs {name} right?\n(x) Yes\n( ) No\n```\n\n");
+    let mut old = TestLab::new();
+    old.open("mine.md", &text_with(&["A", "B"].map(quiz).concat()));
+    for option in [1, 0] {
+        old.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Quiz { .. }));
+        old.shown(RequestKind::ChooseAll { options: vec![option] });
+    }
+    let mut page = TestLab::new();
+    page.open("mine.md", &text_with(&["C", "A", "B"].map(quiz).concat()));
+    page.shown(RequestKind::CarryOver { lab: old.link() });
     page
 }
 
