@@ -3,6 +3,8 @@
 mod classes;
 mod names;
 #[cfg(unix)]
+mod replays;
+#[cfg(unix)]
 mod routes;
 mod stored;
 
@@ -12,6 +14,12 @@ mod stored;
 mod rust_names {
     include!(concat!(env!("OUT_DIR"), "/rust_names.rs"));
 }
+
+/// It uses `hashslot::real`, so it is not among the programs of `tests/core/library`.
+#[cfg(unix)]
+#[rustfmt::skip]
+#[path = "../../released/b88f95fd/program.rs"]
+mod program_b88f95fd;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -35,4 +43,11 @@ fn assert_still_there(list: &str, today: &BTreeSet<String>) {
         let gone: Vec<&str> = text.lines().filter(|line| !today.contains(*line)).collect();
         assert!(gone.is_empty(), "{list} of {}: gone are {gone:#?}", release.display());
     }
+}
+
+#[cfg(unix)]
+#[test]
+fn a_program_written_against_b88f95fd_runs() {
+    let served = hashslot_tests::served::Served::start(&[]);
+    program_b88f95fd::main(([127, 0, 0, 1], served.port(0)).into());
 }
