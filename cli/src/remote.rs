@@ -96,7 +96,7 @@ impl Remote {
     fn connect(&self, host: &str, port: u16, name: &str) -> Result<NodeConnection, LiveError> {
         let address = format!("{host}:{port}");
         let place = look_up(host, port).map_err(|error| {
-            LiveError::new(format!("{address} is not known here: {error}; check the name"))
+            LiveError::unreachable(format!("{address} is not known here: {error}; check the name"))
         })?;
         let connection = self.dialer.open_as(place, name, &address, TIMEOUT)?;
         Ok(NodeConnection { address, is_tls: self.dialer.is_tls(), connection })
@@ -140,15 +140,15 @@ impl NodeConnection {
         let (address, asked) = (&self.address, args.join(" "));
         match reply {
             Reply::Error(error) if error.starts_with("ERR") => {
-                LiveError::new(format!("{address} does not answer {asked}: {error}"))
+                LiveError::unreachable(format!("{address} does not answer {asked}: {error}"))
             }
-            Reply::Error(error) => LiveError::new(format!(
+            Reply::Error(error) => LiveError::denied(format!(
                 "{address} does not answer {asked}: {error}; log in as a user who may read the \
                  settings: set HASHSLOT_USER and HASHSLOT_PASSWORD"
             )),
-            _ => {
-                LiveError::new(format!("{address} is not a Redis server: name a node of a cluster"))
-            }
+            _ => LiveError::server(format!(
+                "{address} is not a Redis server: name a node of a cluster"
+            )),
         }
     }
 }

@@ -33,7 +33,7 @@ impl ExistingCluster {
         let review = Review::of(&mut script, &target, reference)?;
         review.rehearse(&mut script, &target, reference.clone());
         if let Some(SkippedStep { line, action, why }) = script.into_obstacles().first() {
-            return Err(LiveError::new(format!("line {line}: {action}: {why}")));
+            return Err(LiveError::refused(format!("line {line}: {action}: {why}")));
         }
         Cluster::on_existing(&target, review, reference.clone()).map(ExistingCluster)
     }

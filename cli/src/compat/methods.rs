@@ -16,11 +16,11 @@ use crate::course::Course;
 #[cfg(unix)]
 use crate::real::Login;
 #[cfg(unix)]
+use crate::real::backend::registry::{NodeRegistry, ProcessState};
+#[cfg(unix)]
 use crate::real::observe::connection::Connection;
 #[cfg(unix)]
 use crate::real::steps::cluster::Cluster;
-#[cfg(unix)]
-use crate::real::target::registry::{NodeRegistry, ProcessState};
 use crate::serve::resp::control::{Control, Snapshot, ThreadEnded};
 
 #[doc(hidden)]

@@ -2,36 +2,110 @@
 
 use std::fmt;
 
-/// An error from a real cluster: a message that states the problem and its remedy.
+/// The result of an operation on real nodes that returns no value.
+pub type LiveResult = Result<(), LiveError>;
+
+/// An error from a real cluster. Programs match on its [kind](LiveError::kind); its message tells a
+/// person what is wrong and what to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LiveError(String);
+pub struct LiveError {
+    kind: LiveErrorKind,
+    message: String,
+}
+
+/// The cause of a [`LiveError`], as far as a caller can act on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LiveErrorKind {
+    /// An argument or a step is wrong, whatever the target: it names no node, for example.
+    Invalid,
+    /// A safety rule forbids the operation, so it was not attempted.
+    Refused,
+    /// This target cannot do the operation. Another one may.
+    Unsupported,
+    /// The server rejects the credentials, or its ACL rules forbid a command.
+    Denied,
+    /// There is no connection to a node, or it broke.
+    Unreachable,
+    /// A reply or a condition did not come in time. The operation may still take effect.
+    Timeout,
+    /// The run was cancelled, usually by Ctrl-C.
+    Interrupted,
+    /// A server replied with an error, or with something that Redis does not send.
+    Server,
+    /// The cluster is not in the state that the operation needs: its nodes disagree, for example.
+    ClusterState,
+    /// The container engine is missing, or has failed a request.
+    Engine,
+    /// This machine lacks a program, a permission or a resource.
+    Host,
+    /// The error was made by [`LiveError::new`], outside this crate.
+    Other,
+}
+
+/// Defines a constructor for each kind.
+macro_rules! constructors {
+    ($($name:ident => $kind:ident),+ $(,)?) => {$(
+        #[doc = concat!("Returns an error of the kind [`LiveErrorKind::", stringify!($kind), "`].")]
+        pub fn $name(message: impl Into<String>) -> LiveError {
+            LiveError::of(LiveErrorKind::$kind, message)
+        }
+    )+};
+}
 
 impl LiveError {
-    pub fn new(sentence: impl Into<String>) -> LiveError {
-        LiveError(sentence.into())
+    constructors! {
+        new => Other,
+        invalid => Invalid,
+        refused => Refused,
+        unsupported => Unsupported,
+        denied => Denied,
+        unreachable => Unreachable,
+        timeout => Timeout,
+        interrupted => Interrupted,
+        server => Server,
+        cluster_state => ClusterState,
+        engine => Engine,
+        host => Host,
+    }
+
+    pub(crate) fn of(kind: LiveErrorKind, message: impl Into<String>) -> LiveError {
+        LiveError { kind, message: message.into() }
+    }
+
+    pub fn kind(&self) -> LiveErrorKind {
+        self.kind
+    }
+
+    /// Returns an error of the same kind with another message, which usually quotes this one.
+    pub(crate) fn reworded(&self, message: impl Into<String>) -> LiveError {
+        LiveError::of(self.kind, message)
     }
 }
 
 impl fmt::Display for LiveError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.message)
     }
 }
 
 impl std::error::Error for LiveError {}
 
-/// Returns a [`LiveError`] with a formatted message.
+/// Returns a [`LiveError`] of a kind, with a formatted message: `bail!(Refused, "{node} is paused")`.
 macro_rules! bail {
-    ($($message:tt)+) => {
-        return Err($crate::real::LiveError::new(format!($($message)+)))
+    ($kind:ident, $($message:tt)+) => {
+        return Err($crate::real::error::LiveError::of(
+            $crate::real::error::LiveErrorKind::$kind,
+            format!($($message)+),
+        ))
     };
 }
 
-/// Returns a [`LiveError`] with a formatted message, unless the condition holds.
+/// Like [`bail`], unless the condition holds.
 macro_rules! ensure {
-    ($condition:expr, $($message:tt)+) => {
+    ($condition:expr, $kind:ident, $($message:tt)+) => {
         if !$condition {
-            $crate::real::error::bail!($($message)+);
+            $crate::real::error::bail!($kind, $($message)+);
         }
     };
 }

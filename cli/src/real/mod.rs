@@ -20,51 +20,41 @@
 //!
 //! [`Step`]: hashslot_core::sim::step::Step
 
+pub(crate) mod backend;
 pub mod diff;
-mod error;
+pub(crate) mod error;
 pub(crate) mod observe;
 pub(crate) mod plan;
 #[doc(hidden)]
 pub mod poll;
 pub(crate) mod steps;
 pub mod stop;
-pub(crate) mod target;
 
-pub use error::LiveError;
-pub use observe::address::Address;
-pub use observe::connection::{Connection, RawReply};
+pub use backend::{
+    CapturedCluster, CapturedNode, CleanupPolicy, Fault, NODES_CONF, NodeRegistry, Nodes, Options,
+    Persistence, ProcessState, Processes, ServerBinary, Target, TargetKind, docker,
+};
+pub use error::{LiveError, LiveErrorKind, LiveResult};
 pub use observe::dialer::{connect, log_in};
-pub use observe::endpoint::{Endpoint, look_up};
-pub use observe::log::{LogLine, Stamp};
-pub use observe::login::Login;
-pub use observe::name_map::NameMap;
-pub use observe::topology::{NodeEntry, Topology};
-pub use plan::access::Fault;
-pub use steps::clients::ObservedNote;
-pub use steps::cluster::Cluster;
+pub use observe::{
+    Address, Connection, Endpoint, LogLine, Login, NameMap, NodeEntry, RawReply, Stamp, Topology,
+    look_up,
+};
+pub use steps::clean::clean;
 pub use steps::lesson::play;
-pub use target::clean::clean;
-pub use target::existing::{CapturedCluster, CapturedNode};
-pub use target::nodes::{CleanupPolicy, LiveResult, NODES_CONF, Nodes, Options, Persistence};
-pub use target::process::Processes;
-#[doc(hidden)]
-pub use target::process::redis_server::{LOG, Process};
-#[doc(hidden)]
-pub use target::process::user_namespace::{enter_own_network, restart_in_own_network};
-pub use target::registry::{NodeRegistry, ProcessState};
-pub use target::server_binary::ServerBinary;
-pub use target::{Target, TargetKind, docker};
+pub use steps::{Cluster, ObservedNote};
 
-// For the commands of the binary.
+// For the commands of the binary, and the tests.
 #[doc(hidden)]
 pub use {
+    backend::clean::remove_leftovers,
+    backend::process::redis_server::{LOG, Process},
+    backend::{Access, ExistingTarget, Location},
+    diff::Watched,
     observe::dialer::{ConnectOptions, Dialer, no_reply},
-    plan::access::Access,
+    plan::support::{enter_own_network, restart_in_own_network},
     plan::{Destination, ReplayPlan},
     steps::undo::undo_interrupted,
-    steps::watched::Watched,
-    target::clean::remove_leftovers,
-    target::existing::{ExistingTarget, Location},
 };
 
 #[doc(hidden)]

@@ -192,7 +192,7 @@ fn only_the_slow_tests_are_left_to_conformance() {
 fn examples_have_no_private_addresses() {
     /// Docker networks that a text describes or creates.
     const NETWORKS: [(&str, &str); 5] = [
-        ("cli/src/real/target/docker/network.rs", "10.201."),
+        ("cli/src/real/backend/docker/network.rs", "10.201."),
         ("core/analysis/src/deploy/compose", "172.30.77."),
         ("docs/lessons/en/04-", "172.18.0."),
         ("docs/lessons/en/24-", "172.28.0."),

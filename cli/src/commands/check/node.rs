@@ -104,7 +104,7 @@ fn query_strings(
     }
     match line.send(words)? {
         Reply::Error(error) if error.starts_with("NOAUTH") || error.starts_with("DENIED") => {
-            Err(LiveError::new(format!(
+            Err(LiveError::denied(format!(
                 "{} lets nobody in without a password: set HASHSLOT_PASSWORD (and HASHSLOT_USER), \
                  or name a file with --password-file",
                 line.address

@@ -3,6 +3,7 @@
 
 mod args;
 mod captions;
+mod cleanup;
 mod dry_run;
 mod output;
 mod page;

@@ -11,10 +11,10 @@ use hashslot::real::diff::{
 use hashslot::real::{Cluster, Destination, LiveError, LiveResult, ReplayPlan, stop};
 use hashslot_core::doctor::Release;
 
+use super::cleanup::finish;
 use super::page::{self, Socket};
 use super::transcript::{Transcript, print_plan};
 use super::{NamedLesson, ReplayArgs, ReplayTarget, target_failure};
-use crate::errln;
 
 pub fn replay(
     named: &NamedLesson,
@@ -81,7 +81,7 @@ pub fn conclude(report: Option<Report>, finished: LiveResult) -> Result<Report, 
 pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
     let simulate = |plan: &ReplayPlan| {
         with_comparison(plan, |sides| simulate_all(&sides)).map_err(|Stopped| {
-            target_failure(LiveError::new("the simulated cluster does not form"))
+            target_failure(LiveError::invalid("the simulated cluster does not form"))
         })
     };
     if matches!(plan.destination, Destination::Existing(_)) {
@@ -101,29 +101,6 @@ pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
     let info = first.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
     let is_other_server = plan.follow(Release::read(&info.unwrap_or_default()));
     Ok((cluster, if is_other_server { simulate(plan)? } else { simulated? }))
-}
-
-/// Undoes the changes to an existing cluster, or removes our own nodes.
-pub fn finish(mut cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> LiveResult {
-    errln!("");
-    if args.keep {
-        let nodes = cluster.nodes();
-        let doors = nodes.ports().into_iter().filter_map(|port| nodes.door(port));
-        let doors: Vec<String> = doors.map(|door| door.to_string()).collect();
-        errln!(
-            "Left running: {}, at {}. `hashslot clean` ends them.",
-            nodes.describe(),
-            doors.join(", ")
-        );
-    }
-    progress::set("cleaning up");
-    if plan.changes.is_empty() {
-        return cluster.restore_existing();
-    }
-    errln!("Undoing the changes ...");
-    cluster.restore_existing()?;
-    errln!("Your cluster has its keys, slots, roles and settings as before.\n");
-    Ok(())
 }
 
 /// Passes the inputs of the comparison to `action`. [`replay`] adds the command line's parts.

@@ -10,20 +10,13 @@ use hashslot_core::sim::step::Step;
 use hashslot_core::store::Reply;
 
 use super::masks::{is_masked, masked};
+use crate::real::plan::step_output::waits_for_redis_cli;
 
 /// Printed only if nodes share an IP address. Simulated nodes do, and real ones do not.
 const ANTI_AFFINITY: [&str; 2] = [
     ">>> Trying to optimize slaves allocation for anti-affinity",
     "[WARNING] Some slaves are in the same host as their master",
 ];
-
-/// Whether the step waits for a redis-cli process.
-pub fn waits_for_redis_cli(step: &Step) -> bool {
-    match step {
-        Step::RedisCli(call) => !call.is_background,
-        _ => matches!(step, Step::Answer(_)),
-    }
-}
 
 /// Returns the masked lines and the exit code in the notes of the process that `step` waits for.
 pub fn compared_output(step: &Step, notes: &[ProcessNote]) -> Vec<String> {

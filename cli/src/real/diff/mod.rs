@@ -15,19 +15,19 @@
 
 mod bounds;
 mod cli_output;
+mod compared_text;
 mod difference;
 mod log_lines;
 mod masks;
-mod pace;
+mod real_run;
 mod recording;
 mod report;
 mod rules;
 mod seeds;
 mod simulated;
 mod snapshot;
-mod step_output;
 mod stepwise;
-mod target;
+mod watched;
 
 use std::sync::Arc;
 
@@ -35,22 +35,20 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::sim::step::Line;
 use hashslot_core::sim::{Setup, World};
 
-pub(crate) use cli_output::waits_for_redis_cli;
+pub use crate::real::plan::step_output::{StepOutput, command_of, simulate};
+pub use crate::real::plan::{Pace, SkippedStep, lines_of};
 pub use difference::{Difference, Kind, differences};
 pub use log_lines::kind_of;
 pub use masks::{masked, nodes};
-pub use pace::Pace;
-pub use recording::{RecordedStep, Recording, Stopped, lines_of};
-pub use report::{Outcome, Paint, Report, SkippedStep, TargetInfo, page};
+pub use real_run::{Stage, real as play_on};
+pub use recording::{RecordedStep, Recording, Stopped};
+pub use report::{Outcome, Paint, Report, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
 pub use seeds::{Simulated, report, simulate_all};
 #[doc(hidden)]
 pub use simulated::output_of;
-pub(crate) use snapshot::ROLE_PART;
-pub use step_output::{StepOutput, command_of, simulate};
-pub use target::{Stage, real as play_on};
 #[doc(hidden)]
-pub use {recording::StepResult, target::Observer, target::play_observed};
+pub use {real_run::Observer, real_run::play_observed, recording::StepResult, watched::Watched};
 
 /// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;

@@ -5,14 +5,12 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lesson::{Finding, Lesson, Mode, Observation, Runner, RunnerRequest, Target};
+use hashslot_core::lesson::{Finding, Lesson};
 use hashslot_core::sim::step::{Line, Port, Step};
 
-use super::pace::Pace;
 use super::snapshot::ViewSnapshot;
-
-/// How long both sides keep running after the last step, before the final snapshot.
-pub(super) const FINAL_WAIT: SimDuration = SimDuration::from_secs(1);
+use crate::real::plan::Pace;
+use crate::real::plan::lines::{FINAL_WAIT, for_each_line};
 
 /// The record of a lesson's run on one real or simulated cluster.
 #[derive(Clone, Debug, Default)]
@@ -100,32 +98,18 @@ pub fn record(
         let spent = SimDuration::from_micros(begun.elapsed().as_micros() as u64);
         Ok(StepResult { spent, ..came })
     };
-    let mut runner = Runner::new(Arc::clone(lesson), Mode::Test, Target::Live);
+
     let mut steps = Vec::new();
-    loop {
-        let observation = match runner.next() {
-            RunnerRequest::Done => break,
-            RunnerRequest::Perform { line, action } => {
-                let action = pace.line(&action);
-                let came = perform(line, &action)?;
-                let printed = came.printed.clone();
-                steps.push(RecordedStep { line, action, came });
-                Observation::Printed(printed)
-            }
-            RunnerRequest::Mark | RunnerRequest::Fork { .. } => Observation::Impossible,
-            _ => Observation::Seen,
-        };
-        runner.answer(observation).expect("it is what was asked, and a test waits for nobody");
-    }
+    let findings = for_each_line(lesson, |line, action| {
+        let action = pace.line(action);
+        let came = perform(line, &action)?;
+        let printed = came.printed.clone();
+        steps.push(RecordedStep { line, action, came });
+        Ok(printed)
+    })?;
+
     let action = Line::Step(Step::Run(FINAL_WAIT));
     let came = perform(0, &action)?;
     steps.push(RecordedStep { line: 0, action, came });
-    Ok(Recording { steps, findings: runner.findings().to_vec() })
-}
-
-/// Returns the lines that a target would execute for a lesson, with their line numbers.
-pub fn lines_of(lesson: &Arc<Lesson>, pace: Pace) -> Vec<(usize, Line)> {
-    let nothing = |_: usize, _: &Line| Ok(StepResult::default());
-    let recording = record(lesson, pace, nothing).unwrap_or_default();
-    recording.steps.into_iter().map(|taken| (taken.line, taken.action)).collect()
+    Ok(Recording { steps, findings })
 }

@@ -20,15 +20,15 @@ use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_core::view::log_of;
 
-use super::cli_output::{compared_output, waits_for_redis_cli};
+use super::cli_output::compared_output;
 use super::log_lines::kind_of;
-use super::pace::Pace;
 use super::recording::{
     Logged, RecordedStep, Recording, StepResult, Stopped, lets_time_pass, record,
 };
 use super::snapshot::{ViewSnapshot, take_snapshot};
-use super::step_output::{StepOutput, command_of, simulate};
-use crate::real::{LogLine, NameMap, Stamp};
+use crate::real::observe::{LogLine, NameMap, Stamp};
+use crate::real::plan::Pace;
+use crate::real::plan::step_output::{StepOutput, command_of, simulate, waits_for_redis_cli};
 
 /// Extra delays after which a snapshot or a command is repeated, to allow for the latency of real
 /// nodes.

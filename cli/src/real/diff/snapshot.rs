@@ -10,6 +10,8 @@ use hashslot_core::store::Reply;
 
 use super::masks::masked;
 
+use crate::real::plan::existing::ROLE_PART;
+
 /// Identifies one comparable part of a node's view.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ViewKey {
@@ -32,9 +34,6 @@ pub enum Aspect {
 
 /// The pseudo-part of `CLUSTER SHARDS` that records whether shards have IDs.
 pub const SHARD_IDS: &str = "ids of shards";
-
-/// The name of the one part of a reply to ROLE.
-pub const ROLE_PART: &str = "";
 
 /// The views of all nodes at one instant.
 pub type ViewSnapshot = BTreeMap<ViewKey, String>;

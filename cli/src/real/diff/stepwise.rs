@@ -8,7 +8,8 @@ use hashslot_watch::{Output, PlayedStep, Verdict};
 
 use super::simulated::output_of;
 use super::{RecordedStep, Recording, Simulated, StepResult, differences};
-use crate::real::{NameMap, stop};
+use crate::real::observe::NameMap;
+use crate::real::stop;
 
 /// The time in which messages in flight arrive.
 const IN_FLIGHT: SimDuration = SimDuration::from_millis(100);

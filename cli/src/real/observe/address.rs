@@ -5,7 +5,7 @@ use std::str::FromStr;
 
 use percent_encoding::percent_decode_str;
 
-use crate::real::LiveError;
+use crate::real::error::LiveError;
 use crate::terminal::{sanitize, without_credentials};
 
 const DEFAULT_PORT: u16 = 6379;
@@ -27,7 +27,7 @@ impl FromStr for Address {
 
     fn from_str(text: &str) -> Result<Address, LiveError> {
         let wrong = |why: &str| {
-            LiveError::new(format!(
+            LiveError::invalid(format!(
                 "{} is not the address of a node: {why}; write HOST:PORT or redis://HOST:PORT",
                 sanitize(&without_credentials(text))
             ))

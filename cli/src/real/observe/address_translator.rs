@@ -6,7 +6,7 @@ use bytes::Bytes;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use crate::real::NameMap;
+use crate::real::observe::NameMap;
 
 /// Translates commands on their way to real nodes, and replies on their way back.
 pub trait AddressTranslator {

@@ -13,7 +13,7 @@ use hashslot_core::store::Reply;
 use super::connection::Connection;
 use super::dialer::Dialer;
 use super::query::{NodeQuery, args_of};
-use crate::real::LiveError;
+use crate::real::error::LiveError;
 
 /// How long a node may take to reply before it is considered dead.
 pub const REPLY_TIMEOUT: Duration = Duration::from_millis(1_000);
@@ -77,7 +77,7 @@ impl NodeQuery for Admin {
 
     fn call(&mut self, node: Port, db: u32, args: &[Bytes]) -> Result<Reply, LiveError> {
         let door = self.doors.get(&node).copied();
-        let door = door.ok_or_else(|| LiveError::new(format!("there is no node {node}")))?;
+        let door = door.ok_or_else(|| LiveError::invalid(format!("there is no node {node}")))?;
         let args = self.dialer.authorize(args.to_vec());
         loop {
             let cached = self.open.remove(&node);
@@ -94,11 +94,11 @@ impl NodeQuery for Admin {
                 Err(error)
                     if matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut) =>
                 {
-                    return Err(LiveError::new(format!("{door} does not answer in time")));
+                    return Err(LiveError::timeout(format!("{door} does not answer in time")));
                 }
                 Err(_) if may_be_stale => {}
                 Err(error) => {
-                    return Err(LiveError::new(format!("{door} does not answer: {error}")));
+                    return Err(LiveError::unreachable(format!("{door} does not answer: {error}")));
                 }
             }
         }

@@ -13,7 +13,9 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use super::{exports, sentinel_view};
-use crate::real::{Cluster, LiveError, LiveResult, NodeEntry, ProcessState, Topology, stop};
+use crate::real::error::{LiveError, LiveResult};
+use crate::real::observe::{NodeEntry, Topology};
+use crate::real::stop;
 
 /// The interval at which a condition is polled.
 const POLL: Duration = Duration::from_millis(5);
@@ -35,45 +37,6 @@ pub trait ClusterProbe {
     }
 }
 
-impl Cluster {
-    /// Whether the condition holds now. False if it names a node that does not exist.
-    pub fn holds(&mut self, condition: &Condition) -> bool {
-        holds(self, condition)
-    }
-
-    /// Whether a replica's link to its master is connected.
-    pub fn is_linked(&mut self, replica: Port) -> bool {
-        role(self, replica).is_some_and(|role| role.is_connected)
-    }
-}
-
-impl ClusterProbe for Cluster {
-    fn running(&self) -> Vec<Port> {
-        let ports = self.nodes().ports().into_iter();
-        ports.filter(|&port| self.nodes().standing(port) == Some(ProcessState::Running)).collect()
-    }
-
-    fn id_of(&self, node: Port) -> Option<NodeId> {
-        Cluster::id_of(self, node)
-    }
-
-    fn reply(&mut self, node: Port, words: &[&str]) -> Option<Reply> {
-        self.ask_node(node, words)
-    }
-
-    fn is_sentinel(&self, node: Port) -> bool {
-        Cluster::is_sentinel(self, node)
-    }
-
-    fn node_at(&self, host: &[u8], port: u16) -> Option<Port> {
-        if let Some(existing) = &self.names.existing {
-            return existing.node_at(str::from_utf8(host).ok()?, port);
-        }
-        let ip = self.names.text_to_script(host).parse().ok()?;
-        self.reference.node_at(std::net::SocketAddrV4::new(ip, port))
-    }
-}
-
 /// Polls until the condition holds; fails after `within` or on interrupt. `wait` is called between
 /// polls to wait until the given instant.
 pub fn wait_for<W: ClusterProbe>(
@@ -85,12 +48,22 @@ pub fn wait_for<W: ClusterProbe>(
     let limit = Instant::now() + Duration::from_micros(within.micros());
     let next = successor(condition).filter(|next| !holds(by, next));
     while !holds(by, condition) && !next.is_some_and(|next| holds(by, &next)) {
-        if Instant::now() >= limit || stop::is_requested() {
-            return Err(LiveError::new(format!("{condition} did not come true in time")));
+        if stop::is_requested() {
+            return Err(LiveError::interrupted(format!(
+                "the wait for {condition} was interrupted"
+            )));
+        }
+        if Instant::now() >= limit {
+            return Err(LiveError::timeout(format!("{condition} did not come true in time")));
         }
         wait(by, Instant::now() + POLL);
     }
     Ok(())
+}
+
+/// Whether a replica's link to its master is connected.
+pub fn is_linked(cluster: &mut impl ClusterProbe, replica: Port) -> bool {
+    role(cluster, replica).is_some_and(|role| role.is_connected)
 }
 
 /// Returns the condition that follows a transient one which polling may miss: FAIL after PFAIL.

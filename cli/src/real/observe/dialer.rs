@@ -13,7 +13,8 @@ use hashslot_core::store::Reply;
 use serde::{Deserialize, Serialize};
 use tokio_rustls::rustls::ClientConfig;
 
-use crate::real::{Address, Connection, LiveError, Login};
+use crate::real::error::LiveError;
+use crate::real::observe::{Address, Connection, Login};
 use crate::tls;
 
 /// The timeout for connecting to a node of an existing cluster, and for each reply.
@@ -50,11 +51,11 @@ impl Dialer {
         options.is_tls |= url.is_some_and(|url| url.is_tls);
         let ConnectOptions { password_file, is_tls, cacert, cert, key, .. } = &mut options;
         if !*is_tls && (cacert.is_some() || cert.is_some()) {
-            return Err(LiveError::new("certificates are for TLS: add --tls"));
+            return Err(LiveError::invalid("certificates are for TLS: add --tls"));
         }
         let identity = cert.as_deref().map(|cert| (cert, key.as_deref().unwrap_or(cert)));
         let tls = is_tls.then(|| tls::client(cacert.as_deref(), identity)).transpose();
-        let tls = tls.map_err(|error| LiveError::new(error.to_string()))?;
+        let tls = tls.map_err(|error| LiveError::invalid(error.to_string()))?;
         // `hashslot clean` may run in another directory.
         for path in [password_file, cacert, cert, key].into_iter().flatten() {
             *path = std::path::absolute(&*path).unwrap_or_else(|_| path.clone());
@@ -121,7 +122,7 @@ pub fn connect(to: SocketAddr, login: Option<&Login>) -> Result<Connection, Live
 }
 
 pub(crate) fn unreachable(node: &dyn Display, error: &io::Error) -> LiveError {
-    LiveError::new(format!(
+    LiveError::unreachable(format!(
         "{node} cannot be reached: {error}; check that a node runs there, and that this machine \
          may connect to it"
     ))
@@ -133,7 +134,7 @@ pub fn no_reply(node: &dyn Display, error: &io::Error, is_tls: bool) -> LiveErro
         true => "if it wants your certificate, add --cert and --key",
         false => "if it wants TLS, add --tls",
     };
-    LiveError::new(format!("{node} does not answer: {error}; {advice}"))
+    LiveError::unreachable(format!("{node} does not answer: {error}; {advice}"))
 }
 
 /// Sends AUTH if `login` is given. `to` names the node in error messages.
@@ -146,7 +147,7 @@ pub fn log_in(
     match connection.send(&login.auth_args()) {
         Ok(reply) if login.is_accepted(&reply) => Ok(()),
         Ok(Reply::Error(error)) => Err(refused(to, &login.redact(&error))),
-        Ok(_) => Err(LiveError::new(format!("{to} is not a Redis server: name another node"))),
+        Ok(_) => Err(LiveError::server(format!("{to} is not a Redis server: name another node"))),
         Err(error) => Err(no_reply(to, &error, connection.is_tls())),
     }
 }
@@ -154,7 +155,7 @@ pub fn log_in(
 /// Converts a node's error reply into an error with a remedy. The reply contains no secrets.
 pub(crate) fn refused(at: &dyn Display, error: &str) -> LiveError {
     let code = error.split(' ').next().unwrap_or_default();
-    LiveError::new(match code {
+    LiveError::denied(match code {
         "WRONGPASS" => format!(
             "{at} does not accept this password: check HASHSLOT_USER and HASHSLOT_PASSWORD, or the \
              file of --password-file"
@@ -174,7 +175,7 @@ pub(crate) fn refused(at: &dyn Display, error: &str) -> LiveError {
 
 pub(crate) fn tls_error(address: &dyn Display, error: &io::Error) -> LiveError {
     let message = error.to_string();
-    LiveError::new(match error.kind() {
+    LiveError::unreachable(match error.kind() {
         _ if message.contains("UnsupportedCertVersion") => format!(
             "the certificate of {address} has version 1 of X.509, which hashslot cannot read: make \
              one with an extension, such as subjectAltName"

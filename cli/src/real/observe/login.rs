@@ -9,7 +9,8 @@ use bytes::{Bytes, BytesMut};
 use hashslot_core::store::{Reply, decode_reply, encode_command};
 
 use crate::file::first_line;
-use crate::real::{Address, LiveError};
+use crate::real::error::LiveError;
+use crate::real::observe::Address;
 
 const USER: &str = "HASHSLOT_USER";
 const PASSWORD: &str = "HASHSLOT_PASSWORD";
@@ -43,13 +44,14 @@ impl Login {
         password: Option<String>,
     ) -> Result<Option<Login>, LiveError> {
         let variable = |name| env::var(name).ok().filter(|value| !value.is_empty());
-        let read = file.map(first_line).transpose().map_err(|it| LiveError::new(it.to_string()))?;
+        let read =
+            file.map(first_line).transpose().map_err(|it| LiveError::invalid(it.to_string()))?;
         let password = read.or(password).or_else(|| variable(PASSWORD));
         let (user, is_ambient) = (user.or_else(|| variable(USER)), password.is_none());
         match (password.or_else(|| variable(REDIS_CLI)), &user) {
             (Some(password), _) => Ok(Some(Login { user, password, is_ambient })),
             (None, None) => Ok(None),
-            (None, Some(_)) => Err(LiveError::new(format!(
+            (None, Some(_)) => Err(LiveError::invalid(format!(
                 "there is a user ({USER}), but no password: set {PASSWORD}, or name a file with \
                  --password-file"
             ))),

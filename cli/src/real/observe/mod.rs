@@ -17,3 +17,12 @@ pub(crate) mod sentinel_view;
 pub(crate) mod topology;
 pub(crate) mod translator;
 pub(crate) mod views;
+
+pub use address::Address;
+pub use connection::{Connection, RawReply};
+pub use dialer::{ConnectOptions, Dialer};
+pub use endpoint::{Endpoint, look_up};
+pub use log::{LogLine, Stamp};
+pub use login::Login;
+pub use name_map::NameMap;
+pub use topology::{NodeEntry, Topology};

@@ -12,7 +12,7 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::store::Reply;
 
-use crate::real::LiveError;
+use crate::real::error::LiveError;
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -36,7 +36,7 @@ pub trait NodeQuery: Sized {
         match self.call(node, db, args)? {
             Reply::Error(error) => {
                 let name = String::from_utf8_lossy(&args[0]);
-                Err(LiveError::new(format!("{node} answers {name} with: {error}")))
+                Err(LiveError::server(format!("{node} answers {name} with: {error}")))
             }
             reply => Ok(reply),
         }
@@ -133,10 +133,10 @@ impl NodeQuery for World {
     }
 
     fn call(&mut self, node: Port, _db: u32, args: &[Bytes]) -> Result<Reply, LiveError> {
-        let actor = self.require_node(node).map_err(LiveError::new)?;
+        let actor = self.require_node(node).map_err(LiveError::invalid)?;
         let args: Vec<&[u8]> = args.iter().map(|arg| &arg[..]).collect();
         match self.command(actor, &args, &mut Trace::new(Level::Off)) {
-            Reply::Null => Err(LiveError::new(format!("{node} does not answer"))),
+            Reply::Null => Err(LiveError::unreachable(format!("{node} does not answer"))),
             reply => Ok(reply),
         }
     }
@@ -169,5 +169,5 @@ pub fn is_credential(name: &str) -> bool {
 }
 
 fn unexpected(node: Port, words: &[&str]) -> LiveError {
-    LiveError::new(format!("the reply of {node} to {} cannot be read", words.join(" ")))
+    LiveError::server(format!("the reply of {node} to {} cannot be read", words.join(" ")))
 }

@@ -15,7 +15,7 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
 use super::keys::Keys;
-use crate::real::Endpoint;
+use crate::real::observe::Endpoint;
 
 /// The mapping of nodes and keys between an existing cluster and the lesson.
 #[derive(Clone, Debug)]

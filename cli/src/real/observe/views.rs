@@ -8,8 +8,11 @@ use hashslot_core::base::{NodeId, Slot};
 use hashslot_core::sim::step::Port;
 
 use super::query::NodeQuery;
-use crate::real::error::ensure;
-use crate::real::{LiveError, LiveResult, NodeEntry, Topology};
+use crate::real::error::{LiveError, LiveResult, ensure};
+use crate::real::observe::{NodeEntry, Topology};
+
+/// How long gossip may take to bring all nodes up to date.
+pub const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The table of each node. Indexing yields a node's own row.
 pub struct Views(BTreeMap<Port, Topology>);
@@ -22,7 +25,7 @@ impl Views {
             let table = table.filter(|table| table.myself().is_some());
             tables.insert(
                 port,
-                table.ok_or_else(|| LiveError::new(format!("{port} has no table of nodes")))?,
+                table.ok_or_else(|| LiveError::server(format!("{port} has no table of nodes")))?,
             );
         }
         Ok(Views(tables))
@@ -45,6 +48,7 @@ impl Views {
         for (by, table) in &self.0 {
             ensure!(
                 table.rows.len() == self.0.len(),
+                ClusterState,
                 "{by} knows {} nodes, not {}",
                 table.rows.len(),
                 self.0.len()
@@ -64,6 +68,7 @@ impl Views {
                 };
                 ensure!(
                     table.row(own.id).is_some_and(is_current),
+                    ClusterState,
                     "{by} and {of} disagree about {of}"
                 );
             }
@@ -72,6 +77,7 @@ impl Views {
         for (port, own) in self.all().filter(|(_, own)| !own.slots.is_empty()) {
             ensure!(
                 epochs.insert(own.config_epoch),
+                ClusterState,
                 "{port} has the config epoch of another master"
             );
         }
@@ -105,7 +111,7 @@ impl Views {
     pub fn owner(&self, slot: Slot) -> Result<Port, LiveError> {
         let claims = self.masters().filter(|(_, own)| own.owns(slot));
         let owner = claims.max_by_key(|(_, own)| own.config_epoch).map(|(port, _)| port);
-        owner.ok_or_else(|| LiveError::new(format!("no master claims slot {slot}")))
+        owner.ok_or_else(|| LiveError::cluster_state(format!("no master claims slot {slot}")))
     }
 
     /// Whether a slot is open at both ends of a move from `source` to `target`.

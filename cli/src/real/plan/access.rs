@@ -1,19 +1,8 @@
-//! The access levels of an existing cluster: guest and lent.
-
-use hashslot_core::base::nearest;
+//! Decides whether the owner's terms, guest or lent, allow the effect of a step.
 
 use super::effect::Effect;
-use crate::real::LiveResult;
-use crate::real::error::{bail, ensure};
-
-/// The terms on which a lesson plays on an existing cluster.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Access {
-    /// The cluster may be in use. The lesson has its own keys, and may make these changes.
-    Guest(Vec<Fault>),
-    /// The cluster is empty, and the lesson may also break it.
-    Lent,
-}
+use crate::real::backend::{Access, Fault};
+use crate::real::error::{LiveResult, bail, ensure};
 
 impl Access {
     pub(crate) fn permits(&self, effect: &Effect) -> LiveResult {
@@ -25,56 +14,18 @@ impl Access {
             Effect::Failover { is_forced: false } => Fault::Failover,
             Effect::Meet => Fault::Membership,
             Effect::Pause(_) | Effect::Unpause => Fault::Pause,
-            Effect::Failover { .. } => bail!("FORCE and TAKEOVER can lose writes: {lend}"),
-            Effect::Configure(_) => bail!("a guest changes no setting: {lend}"),
-            Effect::Machine => bail!("a guest stops no node and cuts no link: {lend}"),
-            Effect::Intrudes(why) => bail!("{why}: {lend}"),
+            Effect::Failover { .. } => bail!(Refused, "FORCE and TAKEOVER can lose writes: {lend}"),
+            Effect::Configure(_) => bail!(Refused, "a guest changes no setting: {lend}"),
+            Effect::Machine => bail!(Refused, "a guest stops no node and cuts no link: {lend}"),
+            Effect::Intrudes(why) => bail!(Refused, "{why}: {lend}"),
         };
         ensure!(
             allowed.contains(&fault),
+            Refused,
             "this changes the cluster: allow it with --allow-faults {}",
             fault.name()
         );
         Ok(())
-    }
-}
-
-/// A category of cluster changes that the user can permit with `--allow-faults`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Fault {
-    /// CLUSTER FAILOVER: a master and its replica swap roles.
-    Failover,
-    /// Moving a slot that has no foreign key.
-    Slots,
-    /// CLUSTER MEET between two nodes of the cluster.
-    Membership,
-    /// CLIENT PAUSE and UNPAUSE.
-    Pause,
-}
-
-impl Fault {
-    pub const ALL: [Fault; 4] = [Fault::Failover, Fault::Slots, Fault::Membership, Fault::Pause];
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Fault::Failover => "failover",
-            Fault::Slots => "slots",
-            Fault::Membership => "membership",
-            Fault::Pause => "pause",
-        }
-    }
-}
-
-impl std::str::FromStr for Fault {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<Fault, String> {
-        let names = || Fault::ALL.iter().map(|fault| fault.name());
-        let found = Fault::ALL.into_iter().find(|fault| fault.name() == text);
-        found.ok_or_else(|| match nearest(text, names()) {
-            Some(near) => format!("there is no kind `{text}`; did you mean {near}?"),
-            None => format!("the kinds are {}", names().collect::<Vec<_>>().join(", ")),
-        })
     }
 }
 

@@ -256,7 +256,7 @@ mod tests {
     use hashslot_core::sim::{Level, Trace, World};
 
     use super::*;
-    use crate::real::diff::{Pace, lines_of};
+    use crate::real::plan::{Pace, lines_of};
 
     fn verdict(step: &Step) -> Result<(), String> {
         verdict_with_sites(step, &[])

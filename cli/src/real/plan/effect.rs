@@ -10,8 +10,8 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{MachineStep, Port, Step};
 use hashslot_core::store::{Flags, Spec, parse_integer};
 
-use crate::real::LiveError;
-use crate::real::error::{bail, ensure};
+use crate::real::backend::existing::PAUSE_MAX;
+use crate::real::error::{LiveError, bail, ensure};
 use crate::real::observe::keys::keys_of;
 use crate::real::observe::query::is_credential;
 
@@ -52,8 +52,6 @@ pub enum SlotState {
     Stable,
 }
 
-/// The longest CLIENT PAUSE. Not even CLIENT UNPAUSE ends a pause of all commands.
-pub const PAUSE_MAX: Duration = Duration::from_secs(30);
 /// The most keys that a guest lists in one command, which blocks the server meanwhile.
 const LISTED_MAX: i64 = 1_000;
 /// The longest timeout of MIGRATE, that of redis-cli. The source is blocked while it waits.
@@ -125,11 +123,19 @@ impl Effect {
             | Step::Heal(_)
             | Step::Machine(_) => Effect::Machine,
             Step::RedisCli(_) | Step::Answer(_) | Step::Interrupt => {
-                bail!("redis-cli is not run on your cluster: its commands cannot be checked first")
+                bail!(
+                    Refused,
+                    "redis-cli is not run on your cluster: its commands cannot be checked first"
+                )
             }
-            Step::AddNode(_) | Step::AddSentinel(_) => bail!("no node is added to your cluster"),
+            Step::AddNode(_) | Step::AddSentinel(_) => {
+                bail!(Refused, "no node is added to your cluster")
+            }
             _ => {
-                bail!("the addresses, disks, servers and latencies of your cluster are not changed")
+                bail!(
+                    Refused,
+                    "the addresses, disks, servers and latencies of your cluster are not changed"
+                )
             }
         })
     }
@@ -147,6 +153,7 @@ fn of_command(
     let is_script = name.starts_with("eval") || name == "script|load";
     ensure!(
         !(is_script && words.iter().any(|word| word.contains("flush"))),
+        Refused,
         "a script that may flush is not sent to your cluster"
     );
     // A server reads an option up to a NUL, so it could find a keyword that we do not.
@@ -157,6 +164,7 @@ fn of_command(
         has_fixed_keys
             || matches!(name, "echo" | "ping")
             || !args.iter().any(|arg| arg.contains(&0)),
+        Refused,
         "a NUL byte could hide an option of this command: leave it out"
     );
     let node = |id: &str| port_of(NodeId::parse(id.as_bytes())?);
@@ -171,7 +179,11 @@ fn of_command(
         }
         ["config", "get", ref names @ ..] => {
             let is_open = |name: &&str| !is_credential(name) && !name.contains(['*', '?', '[']);
-            ensure!(names.iter().all(is_open), "this could print a password: name each setting");
+            ensure!(
+                names.iter().all(is_open),
+                Refused,
+                "this could print a password: name each setting"
+            );
             Some(Effect::Reads)
         }
         ["config", "set", ref pairs @ ..] => Some(configure(pairs.iter().step_by(2).copied())?),
@@ -193,7 +205,11 @@ fn of_command(
         ["cluster", "meet", _, _, ..] => Some(Effect::Meet),
         ["client", "pause", millis, ..] => {
             let span = millis.parse().ok().map(Duration::from_millis);
-            ensure!(span <= Some(PAUSE_MAX), "your cluster is paused for at most {PAUSE_MAX:?}");
+            ensure!(
+                span <= Some(PAUSE_MAX),
+                Refused,
+                "your cluster is paused for at most {PAUSE_MAX:?}"
+            );
             span.map(Effect::Pause)
         }
         ["client", "unpause"] => Some(Effect::Unpause),
@@ -206,7 +222,7 @@ fn of_command(
     };
     effect.ok_or_else(|| {
         let shown = name.replace('|', " ").to_uppercase();
-        LiveError::new(format!(
+        LiveError::refused(format!(
             "this {shown} is not sent to your cluster: it could do what cannot be undone"
         ))
     })
@@ -252,7 +268,11 @@ fn configure<'a>(names: impl Iterator<Item = &'a str>) -> Result<Effect, LiveErr
     let names: Vec<String> = names.map(str::to_ascii_lowercase).collect();
     for name in &names {
         let is_fixed = is_credential(name) || FIXED_SETTINGS.iter().any(|part| name.contains(part));
-        ensure!(!is_fixed, "the users, addresses and files of your cluster are not changed");
+        ensure!(
+            !is_fixed,
+            Refused,
+            "the users, addresses and files of your cluster are not changed"
+        );
     }
     Ok(Effect::Configure(names))
 }

@@ -17,15 +17,18 @@ use super::effect::Effect;
 use super::permissions::Permissions;
 use super::safety::{Safety, has_foreign_keys, require_no_eviction, require_no_foreign_keys};
 use super::script::{Script, simulate_step};
+use super::step_output::command_of;
 use crate::plural::counted;
-use crate::real::diff::{ROLE_PART, command_of};
-use crate::real::error::{bail, ensure};
+use crate::real::backend::existing::require_cluster;
+use crate::real::backend::{Access, ExistingTarget};
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
 use crate::real::observe::admin::Admin;
 use crate::real::observe::keys::{Keys, keys_of};
 use crate::real::observe::query::{NodeQuery, args_of};
 use crate::real::observe::views::Views;
-use crate::real::target::existing::require_cluster;
-use crate::real::{Access, ExistingTarget, LiveError, LiveResult};
+
+/// The name of the one part of a reply to ROLE, for [`not_compared`].
+pub const ROLE_PART: &str = "";
 
 /// The most memory that a guest takes on one node, in megabytes.
 const GUEST_MB_MAX: u64 = 16;
@@ -65,7 +68,7 @@ impl Review {
             let step = &*match step {
                 // The nodes of a machine depend on earlier steps, so the rehearsal resolves them.
                 Step::Machine(_) => Cow::Borrowed(step),
-                _ => reference.with_ids(step).map_err(LiveError::new)?,
+                _ => reference.with_ids(step).map_err(LiveError::invalid)?,
             };
             let args = command_of(step);
             if !args.is_empty() && spec_of(args).is_none() && preflight.is_unknown(&args[0]) {
@@ -96,7 +99,7 @@ impl Review {
         let is_node = |port| reference.find(port).is_some();
         let scope =
             Scope { is_node: &is_node, ip_of: &|_| None, site_of: &|_| None, has_sentinels: false };
-        confinement::check(step, &scope).map_err(LiveError::new)?;
+        confinement::check(step, &scope).map_err(LiveError::refused)?;
         Ok(effect)
     }
 
@@ -106,7 +109,7 @@ impl Review {
             Safety::new(target.access.clone(), self.keys.all_real().cloned().collect());
         let memory_max = peak_memory(&mut twin) + (GUEST_MB_MAX << 20);
         script.rehearse(|step| {
-            let step = &mut twin.with_ids(step).map_err(LiveError::new)?.into_owned();
+            let step = &mut twin.with_ids(step).map_err(LiveError::invalid)?.into_owned();
             if let Step::Command { args, .. } = step {
                 self.keys.rewrite_call(&args.clone(), args);
             }
@@ -122,6 +125,7 @@ impl Review {
             match (&target.access, effect) {
                 (Access::Guest(_), _) => ensure!(
                     peak_memory(&mut twin) <= memory_max,
+                    Refused,
                     "a guest takes at most {GUEST_MB_MAX} MB of a node's memory"
                 ),
                 (Access::Lent, Effect::Intrudes(_)) => {
@@ -129,6 +133,7 @@ impl Review {
                         |node| has_foreign_keys(&mut twin.clone(), node, &safety.own) == Ok(true);
                     ensure!(
                         !twin.ports().into_iter().any(is_stray),
+                        Refused,
                         "this writes a key that it does not name: pass every key to the script"
                     );
                 }
@@ -166,6 +171,7 @@ impl Preflight<'_> {
             let keys: usize = admin.key_counts(node.port)?.values().sum();
             ensure!(
                 keys == 0,
+                Refused,
                 "the node at {} holds {}, and only an empty cluster can be lent: leave --lend out \
                  to play as a guest, or use --on docker",
                 node.place,
@@ -208,6 +214,7 @@ impl Preflight<'_> {
                 let tls = self.target.captured.members[0].settings.get("tls-cluster");
                 ensure!(
                     tls.is_none_or(|tls| (tls == "yes") == self.target.dialer.is_tls()),
+                    Refused,
                     "to move a slot, connect with TLS exactly if the cluster has `tls-cluster yes`"
                 );
                 self.permissions.check_move_back()
@@ -233,8 +240,11 @@ impl Preflight<'_> {
         let owner = self.views.owner(slot_of_key(key))?;
         match self.admin.call(owner, 0, &["EXISTS".into(), key.clone()])? {
             Reply::Integer(0) => Ok(()),
-            Reply::Error(error) => bail!("the user needs the keys hs:*, and EXISTS: {error}"),
+            Reply::Error(error) => {
+                bail!(Denied, "the user needs the keys hs:*, and EXISTS: {error}")
+            }
             _ => bail!(
+                Refused,
                 "there is a key {} already: rename it, or delete it if a replay has left it",
                 quote_arg(key)
             ),
@@ -258,7 +268,7 @@ pub fn match_shape(
             counted(stage.masters.into(), "master", "masters"),
             counted(stage.replicas.into(), "replica", "replicas"),
         );
-        script.refuse(LiveError::new(format!(
+        script.refuse(LiveError::unsupported(format!(
             "its faults need exactly {masters}, with {replicas} each"
         )));
     }
@@ -268,8 +278,8 @@ pub fn match_shape(
         port.number().checked_sub(Stage::FIRST_PORT).is_none_or(|index| index >= wanted)
     };
     script.check(|step| match step.ports().into_iter().find(|port| !matched.contains(port)) {
-        Some(port) if is_added(&port) => bail!("no node is added to your cluster"),
-        Some(port) => bail!("your cluster has no node for the role of {port}"),
+        Some(port) if is_added(&port) => bail!(Refused, "no node is added to your cluster"),
+        Some(port) => bail!(Unsupported, "your cluster has no node for the role of {port}"),
         None => Ok(()),
     });
     Some(

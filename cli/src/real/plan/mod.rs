@@ -12,10 +12,14 @@ pub(crate) mod access;
 pub(crate) mod confinement;
 pub(crate) mod effect;
 pub(crate) mod existing;
+pub(crate) mod lines;
 mod own;
+mod pace;
 mod permissions;
 pub(crate) mod safety;
 mod script;
+pub(crate) mod step_output;
+pub(crate) mod support;
 
 use std::sync::Arc;
 
@@ -25,10 +29,12 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core::node::Version;
 use hashslot_core::sim::{Setup, World};
 
-use crate::real::diff::{Pace, SkippedStep};
-use crate::real::docker::Docker;
-use crate::real::{Access, Cluster, ExistingTarget, LiveError, LiveResult, Options, Target};
+use crate::real::backend::{Access, ExistingTarget, Options, Target};
+use crate::real::error::{LiveError, LiveResult};
 use existing::Review;
+pub use lines::lines_of;
+pub use pace::Pace;
+pub use script::SkippedStep;
 pub(crate) use script::{Script, require_real};
 
 /// The real side of a replay.
@@ -58,7 +64,7 @@ pub struct ReplayPlan {
     warnings: Vec<String>,
     written_for: Version,
     /// For an existing cluster: the result of its checks, and its twin.
-    review: Option<(Review, World)>,
+    pub(crate) review: Option<(Review, World)>,
 }
 
 impl ReplayPlan {
@@ -131,25 +137,6 @@ impl ReplayPlan {
         }
     }
 
-    /// Starts the nodes, or begins the journal of an existing cluster.
-    pub fn start(&self) -> Result<Cluster, LiveError> {
-        match (&self.destination, self.review.clone(), &self.obstacles[..]) {
-            (Destination::Own(target, options), _, []) => {
-                let mut target = match target {
-                    Target::Docker(docker) => Target::Docker(Docker::find(docker.image())?),
-                    processes => processes.clone(),
-                };
-                target.prepare(&self.lesson)?;
-                Cluster::on(&target, &self.setup, options.clone())
-            }
-            (Destination::Existing(target), Some((review, twin)), []) => {
-                target.captured.wait_until_listed(&target.dialer)?;
-                Cluster::on_existing(target, review, twin)
-            }
-            _ => Err(LiveError::new("the lesson does not play on this target")),
-        }
-    }
-
     fn check_existing(&mut self, script: &mut Script, mut target: ExistingTarget) -> LiveResult {
         self.follow(target.captured.release());
         self.take_settings(&target);
@@ -165,7 +152,9 @@ impl ReplayPlan {
         if script.is_clear() {
             let twin = target.captured.twin(self.setup.clone());
             let twin = twin.ok_or_else(|| {
-                LiveError::new("a cluster of this shape cannot be simulated: use --on docker")
+                LiveError::unsupported(
+                    "a cluster of this shape cannot be simulated: use --on docker",
+                )
             })?;
             review.rehearse(script, &target, twin.clone());
             self.changes = review.changes(&target, &self.setup);

@@ -13,13 +13,13 @@ use hashslot_core::sim::World;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::step::{AddressStep, Step};
 
+use super::Pace;
 use super::confinement::{self, Scope};
 use super::script::simulate_step;
 use super::{ReplayPlan, Script};
-use crate::real::diff::Pace;
-use crate::real::docker::DEFAULT_IMAGE;
-use crate::real::error::ensure;
-use crate::real::{LiveError, LiveResult, Options, Target};
+use crate::real::backend::docker::DEFAULT_IMAGE;
+use crate::real::backend::{Options, Target};
+use crate::real::error::{LiveError, LiveResult, ensure};
 
 /// Stands for the address that a node will get. No port is in use on it.
 const FUTURE_IP: Ipv4Addr = Ipv4Addr::new(192, 0, 2, 1);
@@ -51,7 +51,7 @@ impl ReplayPlan {
             return Ok(());
         }
         let Some(mut world) = World::try_formed(self.setup.clone()) else {
-            script.refuse(LiveError::new(
+            script.refuse(LiveError::invalid(
                 "the simulated cluster does not form: check the lesson's `cluster:`",
             ));
             return Ok(());
@@ -90,6 +90,7 @@ fn check_support(script: &mut Script, lesson: &Lesson, target: &Target) {
         let needs_proxy = matches!(step, Step::Slow { .. } | Step::Drop { .. });
         ensure!(
             !(has_addresses && needs_proxy),
+            Unsupported,
             "`slow` and `drop` need real nodes at their usual addresses: write `lab on=simulator`"
         );
         match step {
@@ -125,6 +126,6 @@ fn check_confined(
         has_sentinels: world.setup().sentinels > 0,
     };
     confinement::check(step, &scope).map_err(|why| {
-        LiveError::new(format!("{why}; if you trust this lesson, add --allow-outside"))
+        LiveError::refused(format!("{why}; if you trust this lesson, add --allow-outside"))
     })
 }

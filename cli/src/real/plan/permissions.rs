@@ -10,10 +10,11 @@ use bytes::Bytes;
 use hashslot_core::node::spec_of;
 use hashslot_core::store::{Flags, Reply};
 
-use crate::real::error::{bail, ensure};
+use crate::real::backend::ExistingTarget;
+use crate::real::error::{LiveResult, bail, ensure};
+use crate::real::observe::Connection;
 use crate::real::observe::dialer::REPLY_TIMEOUT;
 use crate::real::observe::query::args_of;
-use crate::real::{Connection, ExistingTarget, LiveResult};
 
 const REFUSALS: [&str; 3] = ["NOPERM", "ERR unknown ", "ERR DEBUG command not allowed"];
 
@@ -54,11 +55,14 @@ impl Permissions {
     /// Fails unless the servers are known to accept all that moves a slot back.
     pub fn check_move_back(&mut self) -> LiveResult {
         let Some(nodes) = &mut self.nodes else {
-            bail!("the rights to move this slot back cannot be checked: allow MULTI for this user")
+            bail!(
+                Denied,
+                "the rights to move this slot back cannot be checked: allow MULTI for this user"
+            )
         };
         for command in MOVE_BACK {
             if let Err(error) = queue(nodes, &args_of(&command.split(' ').collect::<Vec<_>>())) {
-                bail!("the slot could not be moved back with every key: {error}");
+                bail!(Denied, "the slot could not be moved back with every key: {error}");
             }
         }
         Ok(())
@@ -70,10 +74,11 @@ fn queue(nodes: &mut [Connection], args: &[Bytes]) -> LiveResult {
         match node.call(args).map(|answer| answer.reply) {
             Ok(Reply::Error(error)) => ensure!(
                 !REFUSALS.iter().any(|lead| error.starts_with(lead)),
+                Denied,
                 "the server refuses: {error}"
             ),
             Ok(_) => {}
-            Err(error) => bail!("a node does not answer: {error}"),
+            Err(error) => bail!(Unreachable, "a node does not answer: {error}"),
         }
     }
     Ok(())

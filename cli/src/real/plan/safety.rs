@@ -18,18 +18,15 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::Client;
 use hashslot_core::sim::step::{ClientKind, ClientName, Port, Step};
 
-use super::access::Access;
 use super::effect::{Effect, SlotState};
-use crate::real::error::{bail, ensure};
+use crate::real::backend::Access;
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
 use crate::real::observe::keys::LISTINGS;
 use crate::real::observe::query::NodeQuery;
-use crate::real::observe::views::Views;
-use crate::real::{LiveError, LiveResult};
+use crate::real::observe::views::{AGREEMENT_TIMEOUT, Views};
 
 /// How long a manual failover can be in progress: `CLUSTER_MF_TIMEOUT`, and a margin.
 pub const FAILOVER_TIME: Duration = Duration::from_secs(6);
-/// How long gossip may take to bring all nodes up to date.
-pub const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The state that the rules need from earlier steps.
 pub struct Safety {
@@ -91,7 +88,7 @@ impl Safety {
             name if (is_change || LISTINGS.contains(&name))
                 && self.in_transaction.contains(client) =>
             {
-                bail!("this cannot be checked inside MULTI: send it after EXEC")
+                bail!(Refused, "this cannot be checked inside MULTI: send it after EXEC")
             }
             _ => {}
         }
@@ -112,7 +109,11 @@ impl Safety {
                 *end = (nodes.now() + span).max(*end);
             }
             Effect::Unpause => {
-                ensure!(self.pauses.remove(&node).is_some(), "a guest ends only its own pause")
+                ensure!(
+                    self.pauses.remove(&node).is_some(),
+                    Refused,
+                    "a guest ends only its own pause"
+                )
             }
             Effect::SetSlot(slot, state) => {
                 let views = self.settle(nodes)?;
@@ -120,11 +121,13 @@ impl Safety {
             }
             Effect::Migrate { slot, to } => ensure!(
                 self.settle(nodes)?.is_moving(slot, node, to),
+                Refused,
                 "slot {slot} is not moving from {node} to {to}: open it at both nodes first"
             ),
             _ => {
                 ensure!(
                     self.settle(nodes)?.all().all(|(_, own)| own.moving.is_empty()),
+                    Refused,
                     "this can lose the keys of an open slot: finish the move first"
                 );
                 if matches!(effect, Effect::Failover { .. }) {
@@ -146,6 +149,7 @@ impl Safety {
     fn settle(&mut self, nodes: &mut impl NodeQuery) -> Result<Views, LiveError> {
         ensure!(
             self.pauses.values().all(|&end| end <= nodes.now()),
+            Refused,
             "a guest changes nothing while a node is paused: wait until the pause is over"
         );
         self.await_failover(nodes);
@@ -170,6 +174,7 @@ impl Safety {
                 let keeps_one = views[owner].slot_count() as usize > open + 1;
                 ensure!(
                     keeps_one && views[node].slot_count() > 0,
+                    Refused,
                     "a guest moves a slot only between masters that have other slots"
                 );
                 [owner, node]
@@ -186,6 +191,7 @@ impl Safety {
             SlotState::Node(target) if target == node && views.is_moving(slot, owner, target) => {
                 ensure!(
                     nodes.keys_in_slot(owner, slot, 1)?.is_empty(),
+                    Refused,
                     "{owner} still has keys in slot {slot}, and would delete them"
                 );
                 Ok(())
@@ -193,6 +199,7 @@ impl Safety {
             SlotState::Node(target) if target == owner && !is_imported => Ok(()),
             SlotState::Stable if !is_imported => Ok(()),
             _ => bail!(
+                Refused,
                 "this order can lose keys: a guest sends IMPORTING to the target, MIGRATING to the \
                  owner, and NODE to the target before the others"
             ),
@@ -208,6 +215,7 @@ fn receiver(
 ) -> Result<Port, LiveError> {
     ensure!(
         client.is_none_or(|client| client.unanswered() == 0),
+        Refused,
         "this client still waits for a reply, so its command cannot be checked: use another"
     );
     let node = match (name, client) {
@@ -217,13 +225,14 @@ fn receiver(
         _ => None,
     };
     let node = node.filter(|node| nodes.ports().contains(node));
-    node.ok_or_else(|| LiveError::new("send this to one node, as in `7000> ...`"))
+    node.ok_or_else(|| LiveError::refused("send this to one node, as in `7000> ...`"))
 }
 
 pub fn await_promotion(nodes: &mut impl NodeQuery, replica: Port, timeout: Duration) -> LiveResult {
     nodes.poll(timeout, |nodes| {
         ensure!(
             nodes.info(replica, "replication", "role")? == "master",
+            Refused,
             "{replica} does not become master"
         );
         Ok(())
@@ -240,6 +249,7 @@ pub fn require_no_foreign_keys(
     for (db, keys) in nodes.keys_in_slot(node, slot, own.len() + 1)? {
         ensure!(
             db == 0 && keys.iter().all(|key| own.contains(key)),
+            Refused,
             "slot {slot} holds keys of yours, so it is not opened"
         );
     }
@@ -265,6 +275,7 @@ pub fn require_no_eviction(nodes: &mut impl NodeQuery, node: Port) -> LiveResult
     let policy = nodes.info(node, "memory", "maxmemory_policy")?;
     ensure!(
         policy == "noeviction" || nodes.info(node, "memory", "maxmemory")? == "0",
+        Refused,
         "{node} has maxmemory and the policy {policy}, so this could evict keys of yours"
     );
     Ok(())

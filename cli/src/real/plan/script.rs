@@ -8,11 +8,21 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{AddressStep, DiskState, Line, Party, Step, WorkStep};
 use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::store::Reply;
+use serde::Serialize;
 
+use super::step_output::{StepOutput, command_of, simulate};
+use super::{Pace, lines_of};
 use crate::lessons::refuse_config;
-use crate::real::diff::{Pace, SkippedStep, StepOutput, command_of, lines_of, simulate};
-use crate::real::error::bail;
-use crate::real::{LiveError, LiveResult, stop};
+use crate::real::error::{LiveError, LiveResult, bail};
+use crate::real::stop;
+
+/// A step that the target could not execute.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct SkippedStep {
+    pub line: usize,
+    pub action: String,
+    pub why: String,
+}
 
 pub struct Script {
     /// Each step with its line in the lesson.
@@ -25,7 +35,7 @@ impl Script {
     pub fn of(lesson: &Arc<Lesson>, pace: Pace) -> Script {
         let mut script = Script::new(lines_of(lesson, pace));
         if let Err(why) = refuse_config(lesson) {
-            script.refuse(LiveError::new(why.to_string()));
+            script.refuse(LiveError::unsupported(why.to_string()));
         }
         script
     }
@@ -68,7 +78,7 @@ impl Script {
     pub fn rehearse(&mut self, mut play: impl FnMut(&Step) -> LiveResult) {
         let mut is_clear = self.is_clear();
         self.check(|step| match is_clear {
-            true if stop::is_requested() => bail!("it was interrupted"),
+            true if stop::is_requested() => bail!(Interrupted, "it was interrupted"),
             true => play(step).inspect_err(|_| is_clear = false),
             false => Ok(()),
         });
@@ -91,12 +101,13 @@ impl Script {
 pub fn simulate_step(world: &mut World, step: &Step) -> LiveResult {
     for output in simulate(world, &mut Trace::new(Level::Facts), step) {
         match output {
-            StepOutput::Refused(why) if !step.only_waits() => bail!("{why}"),
+            StepOutput::Refused(why) if !step.only_waits() => bail!(Invalid, "{why}"),
             StepOutput::Answered { reply: Reply::Error(error), .. }
                 if error.starts_with("ERR unknown ") && is_of_newer_server(step) =>
             {
                 let server = world.setup().profile.version.title();
                 bail!(
+                    Unsupported,
                     "{server} lacks this command: name a newer server with --image or \
                      HASHSLOT_REDIS_SERVER"
                 )
@@ -114,17 +125,21 @@ fn is_of_newer_server(step: &Step) -> bool {
 
 /// Fails for a step that only the simulator can do.
 pub fn require_real(step: &Step) -> LiveResult {
-    let only_simulated = |why: &str| bail!("{why}: write `lab on=simulator`");
+    let only_simulated = |why: &str| bail!(Unsupported, "{why}: write `lab on=simulator`");
     match &*step.without_address() {
-        Step::Roll { .. } => bail!("a real node draws its own random numbers"),
-        Step::Clock { .. } => bail!("processes on one machine share its clock"),
+        Step::Roll { .. } => bail!(Unsupported, "a real node draws its own random numbers"),
+        Step::Clock { .. } => bail!(Unsupported, "processes on one machine share its clock"),
         Step::Workload { .. } | Step::WorkloadOff | Step::Shop(_) => {
-            bail!("there is no workload on a real cluster: send commands yourself")
+            bail!(Unsupported, "there is no workload on a real cluster: send commands yourself")
         }
         Step::Work(WorkStep::Data { .. }) => {
-            bail!("a real node holds only real data: write it, for example with DEBUG POPULATE")
+            bail!(
+                Unsupported,
+                "a real node holds only real data: write it, for example with DEBUG POPULATE"
+            )
         }
         Step::Work(WorkStep::DiskRate { .. } | WorkStep::Bandwidth { .. }) => bail!(
+            Unsupported,
             "real disks and links keep their speed: use rdb-key-save-delay and key-load-delay"
         ),
         Step::Restart { data: DiskState::TornConfig, .. } => {
@@ -133,7 +148,7 @@ pub fn require_real(step: &Step) -> LiveResult {
         Step::Cut { from, to, .. } | Step::Slow { from, to, .. } | Step::Heal(Some((from, to)))
             if [from, to].contains(&&Party::Outside) =>
         {
-            bail!("`outside` works only in the simulator: name two nodes")
+            bail!(Unsupported, "`outside` works only in the simulator: name two nodes")
         }
         _ => match step {
             Step::Address(AddressStep::Publish { .. }) => {

@@ -9,7 +9,7 @@ use hashslot_watch::{Answer, Replies};
 
 use super::route::Route;
 use super::session::{LinkFailure, Outcome, Query, Session, View};
-use crate::real::Dialer;
+use crate::real::observe::Dialer;
 
 /// The number of polls that a reply may miss before its node counts as silent.
 const MISSES_MAX: u32 = 1;

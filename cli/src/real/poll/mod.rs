@@ -16,7 +16,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use hashslot_watch::Poll;
 
-use crate::real::Dialer;
+use crate::real::observe::Dialer;
 use link::Link;
 use roster::{Discovery, Links, Roster};
 pub use route::Door;

@@ -10,10 +10,11 @@ use hashslot_core::store::Reply;
 use hashslot_watch::Replies;
 
 use super::route::Peer;
+use crate::real::backend::existing::EndpointType;
+use crate::real::error::LiveError;
 use crate::real::observe::dialer::{Dialer, no_reply, refused, tls_error, unreachable};
 use crate::real::observe::query::{field, is_credential};
-use crate::real::target::existing::EndpointType;
-use crate::real::{Connection, Endpoint, LiveError, NodeEntry, Topology, look_up};
+use crate::real::observe::{Connection, Endpoint, NodeEntry, Topology, look_up};
 
 /// The time after which a silent connection is replaced. No poll waits this long.
 pub const TIMEOUT: Duration = Duration::from_secs(5);
@@ -175,7 +176,7 @@ impl LinkFailure {
     fn broken(dialer: &Dialer, peer: &Peer, cause: &io::Error) -> LinkFailure {
         let error = match cause.kind() {
             ErrorKind::WouldBlock | ErrorKind::TimedOut => timed_out(peer),
-            ErrorKind::FileTooLarge | ErrorKind::Other => LiveError::new(format!(
+            ErrorKind::FileTooLarge | ErrorKind::Other => LiveError::server(format!(
                 "{peer} does not answer as Redis does: {cause}; name the client port of a node"
             )),
             _ => no_reply(peer, cause, dialer.is_tls()),
@@ -184,7 +185,7 @@ impl LinkFailure {
     }
 
     fn refused(peer: &Peer, text: &str) -> LinkFailure {
-        let advise = |advice| LiveError::new(format!("{peer} answers: {text}; {advice}"));
+        let advise = |advice| LiveError::server(format!("{peer} answers: {text}; {advice}"));
         let error = match text.split(' ').next().unwrap_or_default() {
             "NOPERM" => advise("without CLUSTER NODES nothing can be drawn: allow +cluster|nodes"),
             "DENIED" => advise("give it a password, or start it with --protected-mode no"),
@@ -209,5 +210,5 @@ impl LinkFailure {
 }
 
 pub fn timed_out(peer: &Peer) -> LiveError {
-    LiveError::new(format!("{peer} does not answer in time: resume it, or name another node"))
+    LiveError::timeout(format!("{peer} does not answer in time: resume it, or name another node"))
 }

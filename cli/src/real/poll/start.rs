@@ -10,9 +10,10 @@ use super::roster::{Discovery, NODES_MAX};
 use super::route::{Peer, Seed};
 use super::session::{TIMEOUT, View, timed_out};
 use super::{Poller, SeedSource};
-use crate::real::docker::named::{ContainerNames, NamedContainer, Tracker};
-use crate::real::error::ensure;
-use crate::real::{Address, ConnectOptions, Dialer, LiveError, LiveResult, Location};
+use crate::real::backend::Location;
+use crate::real::backend::docker::named::{ContainerNames, NamedContainer, Tracker};
+use crate::real::error::{LiveError, LiveResult, ensure};
+use crate::real::observe::{Address, ConnectOptions, Dialer};
 
 /// The wait for the other nodes, before polling starts without them.
 const ROUND_TIMEOUT: Duration = Duration::from_secs(1);
@@ -77,7 +78,11 @@ impl Poller {
         let deadline = Instant::now() + TIMEOUT + ROUND_TIMEOUT;
         loop {
             self.run_round(ROUND_TIMEOUT);
-            ensure!(!self.seeds.is_empty(), "{location} has no running node: start the cluster");
+            ensure!(
+                !self.seeds.is_empty(),
+                Unreachable,
+                "{location} has no running node: start the cluster"
+            );
             if self.named_views().next().is_some() {
                 return Ok(());
             }
@@ -98,6 +103,7 @@ impl Poller {
         for other in joined {
             ensure!(
                 other.listed.iter().any(|listing| first.listing(listing.id).is_some()),
+                Invalid,
                 "{} and {} are not in one cluster: name only the nodes of one",
                 first.reached_at,
                 other.reached_at

@@ -6,7 +6,8 @@ use hashslot_core::sim::step::{Port, Step};
 use hashslot_core::store::Reply;
 
 use super::create_cluster::expect_ok;
-use crate::real::{Cluster, LiveError, LiveResult};
+use crate::real::error::{LiveError, LiveResult};
+use crate::real::steps::Cluster;
 
 impl Cluster {
     pub(crate) fn is_sentinel(&self, node: Port) -> bool {
@@ -20,7 +21,7 @@ impl Cluster {
         let first = ports.first().and_then(|&first| self.nodes().place(first));
         let named = ports.into_iter().find_map(|it| self.master_named_by(it));
         let master = named.or(first.map(|addr| (addr.ip().to_string(), addr.port())));
-        let (ip, master) = master.ok_or_else(|| LiveError::new("there is no master"))?;
+        let (ip, master) = master.ok_or_else(|| LiveError::invalid("there is no master"))?;
         self.nodes_mut().expect_sentinel(port)?;
         if self.has_addresses() {
             self.add_node_at(&step, port)?;

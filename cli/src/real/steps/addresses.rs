@@ -12,8 +12,10 @@ use hashslot_core::sim::network::paths::AddrLookup;
 use hashslot_core::sim::step::{AddressStep, DiskState, Port, Step};
 use hashslot_core::sim::{EventKind, Level, Trace, World};
 
+use crate::real::backend::ProcessState;
+use crate::real::error::{LiveError, LiveResult};
 use crate::real::plan::require_real;
-use crate::real::{Cluster, LiveError, LiveResult, ProcessState};
+use crate::real::steps::Cluster;
 
 impl Cluster {
     pub(crate) fn execute_address_step(&mut self, step: &AddressStep) -> LiveResult {
@@ -88,7 +90,7 @@ impl Cluster {
         }
         world.begin(step, &mut trace);
         let hint = trace.from(0).find_map(|event| match &event.kind {
-            EventKind::Refused(hint) => Some(LiveError::new(&**hint)),
+            EventKind::Refused(hint) => Some(LiveError::invalid(&**hint)),
             _ => None,
         });
         hint.map_or(Ok(world), Err)
@@ -129,5 +131,5 @@ impl Cluster {
 }
 
 fn require_addr(world: &World, port: Port) -> Result<Addr, LiveError> {
-    world.addr_of(port).ok_or_else(|| LiveError::new(format!("there is no node {port}")))
+    world.addr_of(port).ok_or_else(|| LiveError::invalid(format!("there is no node {port}")))
 }

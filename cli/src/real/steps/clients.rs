@@ -20,7 +20,7 @@ use hashslot_core::store::{
     Protocol, Reply, decode_command, decode_reply, encode_command, encode_reply,
 };
 
-use crate::real::docker::is_refused_behind;
+use crate::real::backend::docker::is_refused_behind;
 use crate::real::observe::address_translator::AddressTranslator;
 use crate::real::observe::connection::Duplex;
 use crate::real::observe::dialer::Dialer;

@@ -23,14 +23,14 @@ use super::clients::{Clients, ObservedNote};
 use super::create_cluster;
 use super::redis_cli::RedisClis;
 use super::safeguard::Safeguard;
+use crate::real::backend::{
+    NODES_CONF, Nodes, Options, Persistence, ProcessState, ServerBinary, Target, settings,
+};
+use crate::real::error::{LiveError, LiveResult};
 use crate::real::observe::admin::{Admin, BUSY_TIMEOUT, REPLY_TIMEOUT};
-use crate::real::observe::condition;
 use crate::real::observe::dialer::Dialer;
+use crate::real::observe::{NameMap, Topology, condition};
 use crate::real::plan::require_real;
-
-use crate::real::target::nodes::{LiveResult, NODES_CONF, Nodes, Options, Persistence};
-use crate::real::target::settings;
-use crate::real::{LiveError, NameMap, ProcessState, ServerBinary, Target, Topology};
 
 /// Real nodes, the script's clients, and the mapping between real and script addresses and IDs.
 pub struct Cluster {
@@ -148,13 +148,13 @@ impl Cluster {
     }
 
     /// Returns the address for out-of-band commands, or `None` if the node is not running.
-    pub(super) fn admin_addr(&self, port: Port) -> Option<SocketAddr> {
+    pub(crate) fn admin_addr(&self, port: Port) -> Option<SocketAddr> {
         let is_running = self.nodes.standing(port) == Some(ProcessState::Running);
         self.door(port).filter(|_| is_running)
     }
 
     /// Returns the address at which this machine reaches a node, or last reached it.
-    pub(super) fn door(&self, port: Port) -> Option<SocketAddr> {
+    pub(crate) fn door(&self, port: Port) -> Option<SocketAddr> {
         match &self.names.existing {
             Some(existing) => existing.door(port),
             None => self.nodes.door(port).map(SocketAddr::from),
@@ -185,7 +185,7 @@ impl Cluster {
                 printed.extend(self.lines_of(&self.nodes.file(*port, NODES_CONF)));
                 Ok(())
             }
-            Line::Ask(_) => Err(LiveError::new("only the simulator can show this")),
+            Line::Ask(_) => Err(LiveError::unsupported("only the simulator can show this")),
         };
         printed.extend(verdict.err().map(|err| format!("(refused) {err}")));
         printed
@@ -301,7 +301,7 @@ impl Cluster {
             ClientName::Cli => {
                 let lowest = self.nodes.ports().into_iter().min();
                 let via =
-                    lowest.ok_or_else(|| LiveError::new("there is no node: add one first"))?;
+                    lowest.ok_or_else(|| LiveError::invalid("there is no node: add one first"))?;
                 self.add_client(ClientName::Cli, ClientKind::Follow, via)
             }
             ClientName::Node(port) => self.add_client(name.clone(), ClientKind::Plain, *port),
@@ -309,19 +309,19 @@ impl Cluster {
                 let client = client.as_str();
                 let hint =
                     format!("there is no client {client}: `$ client {client} plain via 7000`");
-                Err(LiveError::new(hint))
+                Err(LiveError::invalid(hint))
             }
         }
     }
 
     fn add_client(&mut self, name: ClientName, kind: ClientKind, via: Port) -> LiveResult {
         if self.nodes.standing(via).is_none() {
-            return Err(LiveError::new(format!("there is no node {via}")));
+            return Err(LiveError::invalid(format!("there is no node {via}")));
         }
         if self.clients.has(&name) {
             let name = prompt_name(&name);
             let hint = format!("there is a client {name} already: give this one another name");
-            return Err(LiveError::new(hint));
+            return Err(LiveError::invalid(hint));
         }
         self.clients.add(name, kind, self.endpoint(via));
         Ok(())
@@ -350,10 +350,11 @@ impl Cluster {
     pub(crate) fn register_new_node(&mut self, port: Port) -> LiveResult {
         if let Some(namesake) = self.reference.node(port).filter(|_| self.has_simulated_ids) {
             let folder = self.nodes.folder(port);
-            let folder = folder.ok_or_else(|| LiveError::new("only a process can get an id"))?;
+            let folder =
+                folder.ok_or_else(|| LiveError::unsupported("only a process can get an id"))?;
             self.nodes.kill(port)?;
             std::fs::write(folder.join(NODES_CONF), namesake.nodes_conf().text())
-                .map_err(|error| LiveError::new(format!("{port} gets no nodes.conf: {error}")))?;
+                .map_err(|error| LiveError::host(format!("{port} gets no nodes.conf: {error}")))?;
             self.nodes.restart(port, DiskState::Keep)?;
         }
         self.register_node(port)
@@ -361,7 +362,7 @@ impl Cluster {
 
     /// Queries a node's address and ID, and registers their script equivalents.
     pub(crate) fn register_node(&mut self, port: Port) -> LiveResult {
-        let silent = || LiveError::new(format!("{port} does not report its id"));
+        let silent = || LiveError::unreachable(format!("{port} does not report its id"));
         let addr = self.nodes.place(port).ok_or_else(silent)?;
         let door = self.nodes.door(port).ok_or_else(silent)?;
         self.names.add_door(*addr.ip(), door);
@@ -389,9 +390,9 @@ impl Cluster {
 
     pub(super) fn admin_command(&mut self, node: Port, words: &[&str]) -> LiveResult {
         match self.ask_node(node, words) {
-            Some(Reply::Error(error)) => Err(LiveError::new(error)),
+            Some(Reply::Error(error)) => Err(LiveError::server(error)),
             Some(_) => Ok(()),
-            None => Err(LiveError::new(format!("{node} does not answer"))),
+            None => Err(LiveError::unreachable(format!("{node} does not answer"))),
         }
     }
 
@@ -408,7 +409,7 @@ impl Cluster {
 }
 
 pub(super) fn refused(why: &str) -> LiveResult {
-    Err(LiveError::new(why))
+    Err(LiveError::invalid(why))
 }
 
 /// Returns a client's name as it appears before the `>` of its prompt.

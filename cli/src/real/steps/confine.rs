@@ -4,8 +4,9 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::Step;
 use hashslot_core::store::Reply;
 
+use crate::real::error::{LiveError, LiveResult};
 use crate::real::plan::confinement::{self, Scope};
-use crate::real::{Cluster, LiveError, LiveResult};
+use crate::real::steps::Cluster;
 
 impl Cluster {
     pub(crate) fn check_confined(&mut self, step: &Step) -> LiveResult {
@@ -23,7 +24,7 @@ impl Cluster {
             has_sentinels: self.setup().sentinels > 0,
         };
         confinement::check(step, &scope).and_then(|()| self.check_redirects(step)).map_err(|why| {
-            LiveError::new(format!("{why}; if you trust this lesson, add --allow-outside"))
+            LiveError::refused(format!("{why}; if you trust this lesson, add --allow-outside"))
         })
     }
 

@@ -14,8 +14,10 @@ use hashslot_core::sim::bootstrap::{sentinels, slots_of};
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use crate::real::target::settings::PING_PERIOD;
-use crate::real::{Cluster, LiveError, stop};
+use crate::real::backend::settings::PING_PERIOD;
+use crate::real::error::LiveError;
+use crate::real::steps::Cluster;
+use crate::real::stop;
 
 /// How long a cluster may take to form.
 const FORMATION_MAX: Duration = Duration::from_secs(90);
@@ -53,7 +55,7 @@ fn create_with_sentinels(
     first: Port,
 ) -> Result<(), LiveError> {
     let master = cluster.nodes().place(first);
-    let master = master.ok_or_else(|| LiveError::new("a stage needs a node"))?;
+    let master = master.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
     set_repl_delays(cluster, &[first], ["0", "1"])?;
     for round in sentinels::formation_phases(setup, &master.ip().to_string()) {
         for (port, words) in &round.orders {
@@ -99,7 +101,7 @@ fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Live
         expect_ok(cluster, port, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch])?;
     }
     let first = cluster.nodes().place(ports[0]);
-    let first = first.ok_or_else(|| LiveError::new("a stage needs a node"))?;
+    let first = first.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
     let (ip, port) = (first.ip().to_string(), first.port().to_string());
     let bus_port = setup.addr_of(ports[0]).bus_port.to_string();
     for &other in &ports[1..] {
@@ -113,7 +115,8 @@ fn attach_replicas(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Resu
     for (index, &port) in ports.iter().enumerate().skip(masters) {
         let master = ports[(index - masters) % masters];
         let id = cluster.ask_text(master, &["CLUSTER", "MYID"]);
-        let id = id.ok_or_else(|| LiveError::new(format!("{master} does not report its id")))?;
+        let id =
+            id.ok_or_else(|| LiveError::unreachable(format!("{master} does not report its id")))?;
         expect_ok(cluster, port, &["CLUSTER", "REPLICATE", &id])?;
     }
     Ok(())
@@ -126,7 +129,9 @@ pub(crate) fn expect_ok(
 ) -> Result<(), LiveError> {
     match cluster.ask_node(port, words) {
         Some(reply) if reply == Reply::ok() => Ok(()),
-        reply => Err(LiveError::new(format!("{port} answers {} with {reply:?}", words.join(" ")))),
+        reply => {
+            Err(LiveError::server(format!("{port} answers {} with {reply:?}", words.join(" "))))
+        }
     }
 }
 
@@ -187,11 +192,11 @@ fn wait_until(
     let begun = Instant::now();
     while !predicate(cluster) {
         if stop::is_requested() {
-            return Err(LiveError::new("it was interrupted while the cluster formed"));
+            return Err(LiveError::interrupted("it was interrupted while the cluster formed"));
         }
         if begun.elapsed() > FORMATION_MAX {
             let hint = format!("the cluster does not form: it takes too long until {what}");
-            return Err(LiveError::new(hint));
+            return Err(LiveError::timeout(hint));
         }
         thread::sleep(POLL);
     }

@@ -3,8 +3,10 @@
 use hashslot_core::sim::step::{MessageKind, Party, PathDirection, Port};
 
 use super::cluster::refused;
-use crate::real::target::faults::links::packet_type;
-use crate::real::{Cluster, LiveResult, Nodes};
+use crate::real::backend::Nodes;
+use crate::real::backend::faults::links::packet_type;
+use crate::real::error::LiveResult;
+use crate::real::steps::Cluster;
 
 impl Cluster {
     /// Applies `act` to the link between two nodes, in one or both directions. Fails for `outside`.

@@ -3,7 +3,9 @@
 use hashslot_core::sim::step::{DiskState, DomainAction, MachineStep, Port, Step};
 use hashslot_core::sim::{Level, Trace};
 
-use crate::real::{Cluster, LiveError, LiveResult, ProcessState};
+use crate::real::backend::ProcessState;
+use crate::real::error::{LiveError, LiveResult};
+use crate::real::steps::Cluster;
 
 impl Cluster {
     pub(crate) fn apply_machine_step(&mut self, step: &MachineStep) -> LiveResult {
@@ -16,7 +18,7 @@ impl Cluster {
             MachineStep::Act { action: DomainAction::Crash, domain, nodes } => {
                 if nodes.iter().all(|&node| self.has_crashed(node)) {
                     let hint = format!("{domain} has crashed already: restore it first");
-                    return Err(LiveError::new(hint));
+                    return Err(LiveError::invalid(hint));
                 }
                 self.crash_all(nodes)
             }

@@ -7,18 +7,18 @@ use std::time::Duration;
 use hashslot_core::sim::World;
 use hashslot_core::sim::step::{Port, Step};
 
-use super::journal::{Change, Journal, Original};
 use super::undo::{self, apply_settings};
 use crate::errln;
-use crate::real::error::{bail, ensure};
+use crate::real::backend::existing::journal::{Change, Journal, Original};
+use crate::real::backend::{ExistingTarget, settings};
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
 use crate::real::observe::keys::keys_of;
 use crate::real::observe::query::{NodeQuery, Settings};
 use crate::real::observe::translator::Translator;
 use crate::real::plan::effect::Effect;
 use crate::real::plan::existing::Review;
 use crate::real::plan::safety::{Safety, has_foreign_keys};
-use crate::real::target::settings;
-use crate::real::{Cluster, ExistingTarget, LiveError, LiveResult};
+use crate::real::steps::Cluster;
 
 /// How long a node of a lent cluster may be busy or loading.
 const BUSY_MAX: Duration = Duration::from_secs(10);
@@ -56,7 +56,7 @@ impl Cluster {
         let members = &target.captured.members;
         for node in members {
             let Some(namesake) = cluster.reference.node(node.port) else {
-                bail!("the twin lacks {}", node.port)
+                bail!(Invalid, "the twin lacks {}", node.port)
             };
             cluster.names.add_id(node.id, namesake.id());
             cluster.ids.insert(node.port, node.id);
@@ -98,6 +98,7 @@ impl Cluster {
                 matches!(step, Step::Command { client, .. } if self.clients.is_waiting(client));
             ensure!(
                 !(is_change && is_pending),
+                Unreachable,
                 "the node does not answer, so its state is not known"
             );
             Ok(())
@@ -113,13 +114,14 @@ impl Cluster {
         let mut running = self.nodes().ports();
         running.retain(|&node| self.admin_addr(node).is_some());
         let Some(guard) = self.safeguard.as_mut().filter(|guard| !guard.is_halted) else {
-            bail!("the run has ended")
+            bail!(Refused, "the run has ended")
         };
         let effect = guard.review.effect_of(step, &self.reference)?;
         let mut client = None;
         if let Step::Command { client: name, args, .. } = step {
             ensure!(
                 keys_of(args).all(|key| guard.review.keys.real(key).is_some()),
+                Refused,
                 "this key is not in the plan"
             );
             client = self.clients.get(name);
@@ -171,6 +173,7 @@ impl Safeguard {
         for &node in running.iter().filter(|node| !self.terminated.contains(node)) {
             ensure!(
                 !nodes.poll(BUSY_MAX, |nodes| has_foreign_keys(nodes, node, &self.safety.own))?,
+                Refused,
                 "{node} has got a key that is not the lesson's: a lent cluster must stay unused"
             );
         }
@@ -190,6 +193,7 @@ impl Safeguard {
                 let known = node.and_then(|node| self.settings.get(&node));
                 ensure!(
                     known.is_some_and(|known| names.iter().all(|name| known.contains_key(name))),
+                    Refused,
                     "CONFIG GET does not list this setting, so it could not be restored"
                 );
                 node.map(|node| Change::Configured(node, names.clone()))

@@ -5,9 +5,10 @@ use std::path::Path;
 
 use hashslot_core::sim::step::{Port, Step, WorkStep};
 
+use crate::real::backend::{NODES_CONF, Nodes};
+use crate::real::error::{LiveError, LiveResult};
 use crate::real::plan::require_real;
-use crate::real::target::nodes::{LiveResult, NODES_CONF, Nodes};
-use crate::real::{Cluster, LiveError};
+use crate::real::steps::Cluster;
 
 /// The room that nodes.conf gets to grow, in bytes. A node exits if it cannot write that file.
 const NODES_CONF_ROOM: u64 = 1_024;
@@ -40,7 +41,7 @@ fn full_size(cluster: &mut Cluster, port: Port) -> Result<u64, LiveError> {
     let logs = files.map(|it| it.path()).filter(|it| it.to_string_lossy().ends_with(".incr.aof"));
     match logs.filter_map(|path| size(&path)).max().filter(|_| is_on(cluster, port, "aof_enabled"))
     {
-        Some(bytes) if bytes + 1 < least => Err(LiveError::new(format!(
+        Some(bytes) if bytes + 1 < least => Err(LiveError::unsupported(format!(
             "a file size limit stands for the full disk, and nodes.conf must stay below it: write \
              {least} bytes to {port} first"
         ))),
@@ -59,14 +60,16 @@ fn limit_file_size(nodes: &dyn Nodes, port: Port, bytes: Option<u64>) -> LiveRes
     let limit = Rlimit { current: bytes.or(own.current), ..own };
     prlimit(Some(pid.ok_or_else(|| no_process(port))?), Resource::Fsize, limit)
         .map(drop)
-        .map_err(|error| LiveError::new(format!("{port} gets no file size limit: {error}")))
+        .map_err(|error| LiveError::host(format!("{port} gets no file size limit: {error}")))
 }
 
 #[cfg(not(target_os = "linux"))]
 fn limit_file_size(_: &dyn Nodes, _: Port, _: Option<u64>) -> LiveResult {
-    Err(LiveError::new("only Linux can fill the disk of a real node: use the simulator"))
+    Err(LiveError::unsupported("only Linux can fill the disk of a real node: use the simulator"))
 }
 
 fn no_process(port: Port) -> LiveError {
-    LiveError::new(format!("{port} is no running process of this machine: use --on processes"))
+    LiveError::unsupported(format!(
+        "{port} is no running process of this machine: use --on processes"
+    ))
 }

@@ -13,7 +13,8 @@ use hashslot::serve::real::{ReplayControl, ReplayServer};
 use hashslot_core::lab::setup_of;
 use hashslot_watch::{Item, Phase, Remark};
 
-use super::play::{compare, conclude, finish, start};
+use super::cleanup::finish;
+use super::play::{compare, conclude, start};
 use super::transcript::{Transcript, print_plan};
 use super::{NamedLesson, ReplayArgs};
 pub use socket::Socket;

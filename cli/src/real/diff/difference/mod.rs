@@ -22,10 +22,11 @@ use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
 use serde::Serialize;
 
 use super::bounds;
-use super::cli_output::waits_for_redis_cli;
-use super::recording::{FINAL_WAIT, RecordedStep, Recording};
+use super::recording::{RecordedStep, Recording};
 use super::rules::{Rule, explained_by, likely_rule};
 use super::snapshot::{ViewKey, ViewSnapshot};
+use crate::real::plan::lines::FINAL_WAIT;
+use crate::real::plan::step_output::waits_for_redis_cli;
 
 /// How much longer or shorter a step may take on a real machine.
 const SLACK: SimDuration = SimDuration::from_millis(500);

@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::difference::{Difference, differences};
 use super::recording::Recording;
 use super::snapshot::SHARD_IDS;
-use super::{Plan, RecordedStep, SEEDS};
+use super::{Plan, RecordedStep, SEEDS, SkippedStep};
 pub use html::page;
 pub use text::Paint;
 
@@ -25,14 +25,6 @@ pub struct TargetInfo {
     pub version: String,
     /// Limitations that weaken the comparison.
     pub warnings: Vec<String>,
-}
-
-/// A step that the target could not execute.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct SkippedStep {
-    pub line: usize,
-    pub action: String,
-    pub why: String,
 }
 
 /// The overall verdict of a comparison.

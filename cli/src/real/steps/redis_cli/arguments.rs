@@ -5,7 +5,8 @@ use std::net::SocketAddrV4;
 use bytes::Bytes;
 use hashslot_core::sim::redis_cli::{Address, ClusterOptions, Mode, Options, Subcommand};
 
-use crate::real::{LiveError, NameMap};
+use crate::real::error::LiveError;
+use crate::real::observe::NameMap;
 
 /// Returns the arguments, with real addresses and IDs. Fails if an address is no node of the run.
 pub fn arguments(options: &Options, names: &NameMap) -> Result<Vec<Bytes>, LiveError> {
@@ -57,7 +58,7 @@ pub(super) fn site_of(address: &Address, names: &NameMap) -> Option<SocketAddrV4
 fn place(address: &Address, names: &NameMap) -> Result<SocketAddrV4, LiveError> {
     names.announced_addr(site_of(address, names).unwrap_or(address.endpoint())).ok_or_else(|| {
         let port = address.port;
-        LiveError::new(format!("there is no node {port}, so redis-cli may not connect to it"))
+        LiveError::refused(format!("there is no node {port}, so redis-cli may not connect to it"))
     })
 }
 

@@ -10,7 +10,7 @@ use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 use std::time::Duration;
 
-use crate::real::docker::Terminal;
+use crate::real::backend::docker::Terminal;
 
 /// The ends of the questions that take yes or no.
 const CONFIRMATIONS: [&str; 2] = ["(type 'yes' to accept): ", "reshard plan (yes/no)? "];

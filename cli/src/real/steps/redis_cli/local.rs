@@ -1,6 +1,5 @@
 //! The redis-cli on this machine's PATH, as a child process that writes to a pseudo-terminal.
 
-use std::env;
 use std::ffi::OsStr;
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -14,9 +13,9 @@ use rustix::io::{FdFlags, fcntl_setfd};
 use rustix::pty::{OpenptFlags, grantpt, openpt, ptsname, unlockpt};
 
 use super::child::Process;
-use crate::real::{LiveError, LiveResult};
+use crate::real::backend::redis_cli::{PROGRAM, require_local_redis_cli};
+use crate::real::error::LiveError;
 
-const PROGRAM: &str = "redis-cli";
 /// The environment variables that change what redis-cli does or prints.
 const VARIABLES: [&str; 3] = ["REDISCLI_AUTH", "REDISCLI_CLUSTER_YES", "TERM"];
 
@@ -26,22 +25,11 @@ pub struct LocalProcess {
     terminal: File,
 }
 
-/// Fails unless redis-cli is on the PATH.
-pub fn require_local_redis_cli() -> LiveResult {
-    let path = env::var_os("PATH").unwrap_or_default();
-    if env::split_paths(&path).any(|folder| folder.join(PROGRAM).is_file()) {
-        return Ok(());
-    }
-    Err(LiveError::new(
-        "redis-cli is not on the PATH: install it (on Debian: sudo apt-get install redis-tools)",
-    ))
-}
-
 impl LocalProcess {
     pub fn spawn(args: &[Bytes]) -> Result<LocalProcess, LiveError> {
         require_local_redis_cli()?;
         let (terminal, slave, errors) = open_terminal()
-            .map_err(|error| LiveError::new(format!("redis-cli gets no terminal: {error}")))?;
+            .map_err(|error| LiveError::host(format!("redis-cli gets no terminal: {error}")))?;
         let mut command = Command::new(PROGRAM);
         command.args(args.iter().map(|arg| OsStr::from_bytes(arg)));
         command.stdin(Stdio::piped()).stdout(slave).stderr(errors);
@@ -50,7 +38,7 @@ impl LocalProcess {
         }
         let mut child = command
             .spawn()
-            .map_err(|error| LiveError::new(format!("redis-cli cannot be started: {error}")))?;
+            .map_err(|error| LiveError::host(format!("redis-cli cannot be started: {error}")))?;
         let stdin = child.stdin.take().expect("its input is a pipe");
         Ok(LocalProcess { child: Mutex::new(child), stdin, terminal })
     }

@@ -9,5 +9,4 @@ mod local;
 mod processes;
 mod steps;
 
-pub(crate) use local::require_local_redis_cli;
 pub(crate) use processes::RedisClis;

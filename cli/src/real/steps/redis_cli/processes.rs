@@ -14,9 +14,11 @@ use hashslot_core::sim::step::CliCall;
 use super::arguments::{arguments, site_of};
 use super::child::{Answers, Child, Event};
 use super::local::LocalProcess;
-use crate::real::docker::Containers;
-use crate::real::target::process::reaper::Reaper;
-use crate::real::{LiveError, LiveResult, NameMap, stop};
+use crate::real::backend::docker::Containers;
+use crate::real::backend::process::reaper::Reaper;
+use crate::real::error::{LiveError, LiveResult};
+use crate::real::observe::NameMap;
+use crate::real::stop;
 
 const PROCESSES_MAX: usize = 8;
 /// How long a step waits for a process that keeps printing.
@@ -59,14 +61,14 @@ impl RedisClis {
         names: &NameMap,
         containers: Option<&mut Containers>,
     ) -> Result<bool, LiveError> {
-        let options = call.options().map_err(LiveError::new)?;
+        let options = call.options().map_err(LiveError::invalid)?;
         if let Some((output, code)) = without_a_node(&options, names) {
             self.notes.extend(last_notes(&output, &call.filters, code));
             return Ok(false);
         }
         if self.running.len() == PROCESSES_MAX {
             let hint = format!("{PROCESSES_MAX} redis-cli are running: `$ interrupt` one");
-            return Err(LiveError::new(hint));
+            return Err(LiveError::invalid(hint));
         }
         let answers = match (&options.mode, &call.input) {
             (Mode::Cluster(Subcommand::Call { .. }) | Mode::Command(_) | Mode::Scan, _) => {
@@ -98,7 +100,7 @@ impl RedisClis {
         let reaper = match &mut self.reaper {
             Some(reaper) => reaper,
             none => none.insert(Reaper::start(Path::new("")).map_err(|error| {
-                LiveError::new(format!("no shell `sh` can be started: {error}"))
+                LiveError::host(format!("no shell `sh` can be started: {error}"))
             })?),
         };
         let child = Child::new(LocalProcess::spawn(args)?, answers);
@@ -111,7 +113,7 @@ impl RedisClis {
     /// Answers the most recently used process that has asked.
     pub fn answer(&mut self, line: &str, names: &NameMap) -> LiveResult {
         let index = self.running.iter().rposition(|process| process.is_asking);
-        let index = index.ok_or_else(|| LiveError::new("redis-cli has asked nothing"))?;
+        let index = index.ok_or_else(|| LiveError::invalid("redis-cli has asked nothing"))?;
         let mut process = self.running.remove(index);
         process.is_asking = false;
         process.child.answer(&names.text_to_real(line));
@@ -123,7 +125,7 @@ impl RedisClis {
     pub fn interrupt(&mut self, names: &NameMap) -> LiveResult {
         self.poll(names);
         let mut process =
-            self.running.pop().ok_or_else(|| LiveError::new("no redis-cli is running"))?;
+            self.running.pop().ok_or_else(|| LiveError::invalid("no redis-cli is running"))?;
         process.child.kill();
         while !process.has_exited && process.receive(JOIN_MAX) {}
         process.output.extend(b"^C");

@@ -7,9 +7,11 @@ use hashslot_core::sim::client::ClientNote;
 use hashslot_core::sim::redis_cli::{Mode, Options};
 use hashslot_core::sim::step::{CliCall, ClientKind, ClientName, Step};
 
-use super::require_local_redis_cli;
-use crate::real::diff::waits_for_redis_cli;
-use crate::real::{Cluster, LiveError, LiveResult, ObservedNote, ProcessState};
+use crate::real::backend::ProcessState;
+use crate::real::backend::redis_cli::require_local_redis_cli;
+use crate::real::error::{LiveError, LiveResult};
+use crate::real::plan::step_output::waits_for_redis_cli;
+use crate::real::steps::{Cluster, ObservedNote};
 
 /// How long the cluster manager may be silent while all nodes can answer.
 const SILENCE_MAX: Duration = Duration::from_secs(30);
@@ -18,15 +20,15 @@ const ENDPOINT_TYPE: &str = "cluster-preferred-endpoint-type";
 
 impl Cluster {
     pub(in crate::real) fn start_redis_cli(&mut self, call: &CliCall) -> LiveResult {
-        let options = call.options().map_err(LiveError::new)?;
+        let options = call.options().map_err(LiveError::invalid)?;
         let hosts = self.reference.hosts();
-        options.check_addresses(hosts).map_err(LiveError::new)?;
+        options.check_addresses(hosts).map_err(LiveError::invalid)?;
         let server = options.server.resolve(hosts).unwrap_or(options.server.endpoint());
         let node = self.reference.node_at(server);
         if node.is_none() && !options.has_port && options.addresses() == [&options.server] {
             let first = self.setup().first_port;
             let hint = format!("no node has the default port 6379: name one, as in -p {first}");
-            return Err(LiveError::new(hint));
+            return Err(LiveError::invalid(hint));
         }
         if let Some(port) = node.filter(|_| options.mode == Mode::Interactive) {
             let name =

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use hashslot_core::base::{Slot, quote_arg, slot_of_key};
 use hashslot_core::sim::step::Port;
 
-use crate::real::LiveError;
-use crate::real::steps::journal::{Change, Journal, Original};
+use crate::real::backend::existing::journal::{Change, Journal, Original};
+use crate::real::error::LiveError;
 
 pub fn for_journal(Journal { original, changes, path, .. }: &Journal, error: &LiveError) -> String {
     let names = original.nodes.iter().map(|node| format!("{} is {}", node.port, node.door));

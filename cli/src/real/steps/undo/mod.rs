@@ -19,17 +19,15 @@ use bytes::Bytes;
 use hashslot_core::base::{Slot, slot_of_key};
 use hashslot_core::sim::step::Port;
 
-use super::journal::{Change, Journal, Original};
-use crate::real::error::{bail, ensure};
+use crate::real::backend::existing::PAUSE_MAX;
+use crate::real::backend::existing::journal::{Change, Journal, Original};
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
+use crate::real::observe::Dialer;
 use crate::real::observe::admin::Admin;
 use crate::real::observe::dialer::REPLY_TIMEOUT;
 use crate::real::observe::query::NodeQuery;
-use crate::real::observe::views::Views;
-use crate::real::plan::effect::PAUSE_MAX;
-use crate::real::plan::safety::{
-    AGREEMENT_TIMEOUT, FAILOVER_TIME, await_promotion, has_foreign_keys,
-};
-use crate::real::{Dialer, LiveError, LiveResult};
+use crate::real::observe::views::{AGREEMENT_TIMEOUT, Views};
+use crate::real::plan::safety::{FAILOVER_TIME, await_promotion, has_foreign_keys};
 pub use settings::apply_settings;
 
 /// Undoes the journals of replays that were killed. Returns a message or an error for each.
@@ -45,10 +43,10 @@ fn undo_file(path: &Path) -> Result<String, LiveError> {
         Err(error) if error.kind() == ErrorKind::WouldBlock => {
             return Ok(format!("left {shown}: its replay is still active"));
         }
-        Err(error) => bail!("left {shown}, which cannot be read: {error}"),
+        Err(error) => bail!(Host, "left {shown}, which cannot be read: {error}"),
     };
     let Original { connect, nodes, loan, .. } = &journal.original;
-    let left = |error| LiveError::new(advice::for_journal(&journal, &error));
+    let left = |error| LiveError::cluster_state(advice::for_journal(&journal, &error));
     let mut admin = Admin::new(Dialer::new(connect.clone(), None).map_err(left)?, REPLY_TIMEOUT);
     nodes.iter().for_each(|node| admin.set_door(node.port, node.door));
     let door = nodes[0].door;
@@ -89,7 +87,7 @@ pub fn finish(journal: Journal, admin: &mut Admin) -> LiveResult {
     });
     match undone {
         Ok(()) => journal.remove(),
-        Err(error) => Err(LiveError::new(advice::for_journal(&journal, &error))),
+        Err(error) => Err(LiveError::cluster_state(advice::for_journal(&journal, &error))),
     }
 }
 
@@ -123,7 +121,12 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
         }
         let views = self.nodes.poll(AGREEMENT_TIMEOUT, Views::read)?;
         for node in &self.original.nodes {
-            ensure!(views[node.port].id == node.id, "another node is at {} now", node.door);
+            ensure!(
+                views[node.port].id == node.id,
+                ClusterState,
+                "another node is at {} now",
+                node.door
+            );
         }
         self.end_pauses_and_failover();
         let is_unused = self.is_lent_and_unused()?;
@@ -141,6 +144,7 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
         }
         ensure!(
             left.is_empty(),
+            Refused,
             "the cluster holds keys now, so settings are left: {}",
             left.join(", ")
         );
@@ -199,7 +203,7 @@ impl<'a, Q: NodeQuery> Undo<'a, Q> {
                     let found = nodes.keys_in_slot(node, slot, self.keys.len())?;
                     let has_own =
                         found.get(&0).into_iter().flatten().any(|key| self.keys.contains(key));
-                    ensure!(!has_own, "{node} still has a key of the lesson");
+                    ensure!(!has_own, ClusterState, "{node} still has a key of the lesson");
                 }
             }
             Ok(())

@@ -5,8 +5,7 @@ use std::time::Duration;
 use hashslot_core::sim::step::Port;
 
 use super::{Change, Undo};
-use crate::real::LiveResult;
-use crate::real::error::{bail, ensure};
+use crate::real::error::{LiveResult, bail, ensure};
 use crate::real::observe::query::{NodeQuery, field};
 use crate::real::observe::views::Views;
 use crate::real::plan::safety::{await_promotion, require_no_eviction};
@@ -39,7 +38,11 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         self.nodes.poll(self.timeout, |nodes| {
             for node in nodes.ports() {
                 let info = nodes.text(node, &["CLUSTER", "INFO"])?;
-                ensure!(field(&info, "cluster_state") == Some("ok"), "{node} does not serve");
+                ensure!(
+                    field(&info, "cluster_state") == Some("ok"),
+                    ClusterState,
+                    "{node} does not serve"
+                );
             }
             Ok(())
         })
@@ -58,6 +61,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
             };
             ensure!(
                 views.masters().all(|(_, own)| own.moving.is_empty()),
+                Refused,
                 "a slot is open, so a failover could lose keys"
             );
             let spare = views.all().find(|(_, own)| own.slots.is_empty());
@@ -72,7 +76,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
             }
             self.promote(candidate)?;
         }
-        bail!("the masters keep changing")
+        bail!(ClusterState, "the masters keep changing")
     }
 
     /// Waits until a node is a synchronized replica of `master`. Reassigns it only if `may_move`.
@@ -81,6 +85,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         if views.shard_master(replica) != master {
             ensure!(
                 may_move,
+                Refused,
                 "{replica} follows another master, and would drop its copy of your keys"
             );
             self.nodes.send(replica, &["CLUSTER", "REPLICATE", &views[master].id.to_string()])?;
@@ -89,6 +94,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         self.nodes.poll(self.timeout, |nodes| {
             ensure!(
                 nodes.info(replica, "replication", "master_link_status")? == "up",
+                ClusterState,
                 "{replica} does not synchronize with {master}"
             );
             Ok(())

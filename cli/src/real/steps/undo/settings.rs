@@ -3,8 +3,8 @@
 use hashslot_core::sim::step::Port;
 
 use super::{Change, Undo};
+use crate::real::error::{LiveError, LiveResult};
 use crate::real::observe::query::{NodeQuery, Settings};
-use crate::real::{LiveError, LiveResult};
 
 impl<Q: NodeQuery> Undo<'_, Q> {
     /// Restores the settings, and returns those that it has left. In a cluster that is in use

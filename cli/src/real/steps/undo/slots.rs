@@ -7,11 +7,11 @@ use hashslot_core::base::Slot;
 use hashslot_core::sim::step::Port;
 
 use super::Undo;
-use crate::real::error::{bail, ensure};
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
+use crate::real::observe::Endpoint;
 use crate::real::observe::query::{NodeQuery, args_of};
 use crate::real::observe::views::Views;
 use crate::real::plan::safety::require_no_eviction;
-use crate::real::{Endpoint, LiveError, LiveResult};
 
 /// The number of keys in one MIGRATE, as in redis-cli.
 const BATCH: usize = 10;
@@ -39,7 +39,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
                 _ => return Ok(()),
             }
         }
-        bail!("slot {slot} keeps moving")
+        bail!(ClusterState, "slot {slot} keeps moving")
     }
 
     /// Tells the masters who owns a slot, and waits until all nodes agree.
@@ -91,7 +91,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
     fn move_slot(&mut self, views: &Views, slot: Slot, source: Port, target: Port) -> LiveResult {
         let endpoint = views.row(source, target).and_then(|row| Endpoint::parse(&row.address));
         let Some(Endpoint { host, port, .. }) = endpoint else {
-            bail!("{source} has no address of {target}")
+            bail!(ClusterState, "{source} has no address of {target}")
         };
         let [source_id, target_id] = [source, target].map(|node| views[node].id.to_string());
         set_slot(self.nodes, target, slot, &["IMPORTING", &source_id])?;
@@ -108,7 +108,7 @@ impl<Q: NodeQuery> Undo<'_, Q> {
         })?;
         let is_ready = Views::agreed(self.nodes, self.timeout)?.is_moving(slot, source, target)
             && self.nodes.keys_in_slot(source, slot, 1)?.is_empty();
-        ensure!(is_ready, "something else has changed slot {slot} during its move");
+        ensure!(is_ready, ClusterState, "something else has changed slot {slot} during its move");
         set_slot(self.nodes, target, slot, &["NODE", &target_id])
     }
 }
@@ -128,7 +128,7 @@ fn require_room(nodes: &mut impl NodeQuery, slot: Slot, source: Port, target: Po
     let mean = at_source / nodes.key_counts(source)?.values().sum::<usize>().max(1);
     let room = limit.saturating_sub(used) / mean.max(1);
     let keys: usize = nodes.keys_in_slot(source, slot, room + 1)?.values().map(Vec::len).sum();
-    ensure!(keys <= room, "slot {slot} may not fit into {target}: raise its maxmemory");
+    ensure!(keys <= room, Refused, "slot {slot} may not fit into {target}: raise its maxmemory");
     Ok(())
 }
 
@@ -137,11 +137,11 @@ fn require_room(nodes: &mut impl NodeQuery, slot: Slot, source: Port, target: Po
 fn claim_abandoned(nodes: &mut impl NodeQuery, views: &Views, slot: Slot) -> LiveResult {
     let importer = views.masters().find(|(_, own)| own.imports_from(slot).is_some());
     let Some((node, own)) = importer.or(views.masters().next()) else {
-        bail!("there is no master")
+        bail!(ClusterState, "there is no master")
     };
     set_slot(nodes, node, slot, &["NODE", &own.id.to_string()])?;
     nodes.send(node, &["CLUSTER", "BUMPEPOCH"])?;
-    bail!("slot {slot} has no owner")
+    bail!(ClusterState, "slot {slot} has no owner")
 }
 
 fn set_slot(nodes: &mut impl NodeQuery, node: Port, slot: Slot, state: &[&str]) -> LiveResult {

@@ -7,12 +7,12 @@ use hashslot_core::store::Reply;
 use serde_json::json;
 
 use super::*;
+use crate::real::backend::{Access, Fault};
 use crate::real::diff::{StepOutput, simulate};
 use crate::real::observe::query::args_of;
 use crate::real::plan::effect::Effect;
 use crate::real::plan::existing::Review;
 use crate::real::plan::safety::Safety;
-use crate::real::{Access, Fault};
 
 const OWN: &str = "hs:{ann}";
 const LESSON: [&str; 7] = [
@@ -116,7 +116,7 @@ impl InUse {
 }
 
 fn original(shape: &serde_json::Value) -> Original {
-    let connect = crate::real::ConnectOptions::default();
+    let connect = crate::real::observe::ConnectOptions::default();
     let stored =
         json!({ "format": "", "connect": connect, "nodes": shape, "node_timeout_ms": 15_000 });
     serde_json::from_value(stored).unwrap()
@@ -134,7 +134,7 @@ impl NodeQuery for InUse {
         {
             return self.world.call(node, db, args);
         }
-        ensure!(self.budget > 0, "killed");
+        ensure!(self.budget > 0, Interrupted, "killed");
         self.budget -= 1;
         self.write();
         Ok(self.ask(ClientName::Node(node), args.to_vec()))

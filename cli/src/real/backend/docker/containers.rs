@@ -1,0 +1,490 @@
+//! Real nodes in Docker containers, with fault injection.
+//!
+//! Kill, start and pause go through the Docker daemon. To lose files or to change its address, a
+//! node's container is replaced, and the surviving files are copied to the new one. The containers
+//! and the network are removed on drop, including after a panic or Ctrl-C.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{Ipv4Addr, SocketAddrV4};
+use std::path::Path;
+use std::thread;
+use std::time::{Duration, Instant};
+
+use bollard::query_parameters::{InspectContainerOptions, KillContainerOptionsBuilder};
+use bytes::Bytes;
+use hashslot_core::base::{Addr, SimDuration};
+use hashslot_core::node::Service;
+use hashslot_core::sim::step::{DiskState, MessageKind, Port};
+use tokio::task::JoinSet;
+
+use super::engine::{Docker, error_message};
+use super::link_filter::LinkFilter;
+use super::network::{NODES_MAX, Network};
+use super::pair::{ContainerFactory, Holder, SETTINGS, StartConfig};
+use super::probe::version_at;
+use super::sweep::remove_run;
+use super::tunnel::Tunnel;
+use super::{archive, container, interrupt};
+use crate::errln;
+use crate::real::backend::address_table::AddressTable;
+use crate::real::backend::faults::firewall::Firewall;
+use crate::real::backend::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
+use crate::real::backend::{
+    CleanupPolicy, NODES_CONF, NodeRegistry, Nodes, Options, ProcessState, owner, settings,
+};
+use crate::real::error::{LiveError, LiveResult};
+
+/// How long a server may take to start.
+const START_TIMEOUT: Duration = Duration::from_secs(30);
+const POLL: Duration = Duration::from_millis(10);
+/// How long a server may take to exit after it has closed its client connections.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The nodes of one cluster, running in Docker containers.
+pub struct Containers {
+    pub(super) docker: Docker,
+    pub(super) factory: ContainerFactory,
+    options: Options,
+    pub(super) roll: NodeRegistry,
+    pub(super) addresses: AddressTable,
+    pub(super) holders: BTreeMap<Ipv4Addr, Holder>,
+    /// The ID of the container that runs each node's server.
+    servers: BTreeMap<Port, String>,
+    /// The logs of containers that have been replaced.
+    past_logs: BTreeMap<Port, String>,
+    pub(super) cuts: BTreeSet<(Port, Port)>,
+    pub(super) filters: BTreeMap<Ipv4Addr, LinkFilter>,
+    /// The ID of the container for clients, once it runs.
+    pub(super) client: Option<String>,
+    pub(super) tunnel: Option<Tunnel>,
+    paths: ProxiedLinks,
+    /// The firewall in each holder's network namespace, which redirects to the proxies.
+    pub(super) firewalls: BTreeMap<Ipv4Addr, Firewall>,
+    version: String,
+    /// The arguments that the image's server needs for a bus without TLS.
+    bus_flags: &'static [&'static str],
+}
+
+impl Containers {
+    /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
+    pub fn start(
+        docker: &Docker,
+        first_port: u16,
+        count: u16,
+        options: Options,
+    ) -> Result<Containers, LiveError> {
+        if count > NODES_MAX {
+            let hint =
+                format!("{count} nodes are too many: a network has room for only {NODES_MAX}");
+            return Err(LiveError::unsupported(hint));
+        }
+        let run = owner::new_run();
+        interrupt::register(&run, docker.api());
+        let network = docker.run(Network::make(docker.api(), &run));
+        let network = network.inspect_err(|_| interrupt::unregister(&run))?;
+        let mut containers = Containers {
+            docker: docker.clone(),
+            factory: ContainerFactory::new(docker, network, run),
+            options,
+            roll: NodeRegistry::default(),
+            addresses: AddressTable::default(),
+            holders: BTreeMap::new(),
+            servers: BTreeMap::new(),
+            past_logs: BTreeMap::new(),
+            cuts: BTreeSet::new(),
+            filters: BTreeMap::new(),
+            client: None,
+            tunnel: None,
+            paths: ProxiedLinks::default(),
+            firewalls: BTreeMap::new(),
+            version: String::new(),
+            bus_flags: &[],
+        };
+        let nodes = containers.options.initial_addresses(first_port, count);
+        if let Err(err) = containers.start_all(&nodes) {
+            containers.options.afterwards = CleanupPolicy::Remove;
+            return Err(err);
+        }
+        Ok(containers)
+    }
+
+    fn start_all(&mut self, nodes: &[(Port, Addr)]) -> LiveResult {
+        self.bus_flags = self.docker.probe_server()?;
+        self.find_access()?;
+        self.start_nodes(nodes)?;
+        if self.docker.expected.redis_cli {
+            self.client_container()?;
+        }
+        if self.docker.expected.cuts { self.attach_filters() } else { Ok(()) }
+    }
+
+    /// Returns the name of this run, which labels all its containers and its network.
+    pub fn run_name(&self) -> &str {
+        &self.factory.run
+    }
+
+    /// Starts nodes concurrently, each for an address of the script, and waits until they reply.
+    fn start_nodes(&mut self, nodes: &[(Port, Addr)]) -> LiveResult {
+        let mut tasks = JoinSet::new();
+        for &(port, at) in nodes {
+            let addr = self.real_addr(at)?;
+            self.addresses.record_start(port, at);
+            self.update_silence(Some(addr.ip))?;
+            let holder = self.holders.get(&addr.ip).cloned();
+            let config = self.start_config(port, self.conf(port), addr)?;
+            let started = self.factory.clone().start_pair(port, addr, holder, config);
+            self.docker.spawn(&mut tasks, async move { (port, addr, started.await) });
+        }
+        let mut started = self.docker.run(tasks.join_all());
+        started.sort_unstable_by_key(|&(port, ..)| port);
+        for (port, addr, pair) in started {
+            let (holder, server) = pair?;
+            self.roll.register(port, addr.ip);
+            self.roll.relocate(port, addr);
+            self.holders.insert(addr.ip, holder);
+            self.servers.insert(port, server);
+        }
+        self.update_filters()?;
+        nodes.iter().try_for_each(|&(port, _)| self.await_node(port))
+    }
+
+    /// Starts an ended node again, at the real address `addr` or at its last one.
+    fn start_again(&mut self, port: Port, data: DiskState, addr: Option<Addr>) -> LiveResult {
+        if self.roll.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
+            self.roll.set_state(port, ProcessState::Ended);
+        }
+        self.roll.may_restart(port, data)?;
+        let Some(addr) = addr.or(self.roll.addr(port)) else { return Ok(()) };
+        if self.roll.addr(port) != Some(addr) {
+            self.relocate(port, data, addr)?;
+        } else if data != DiskState::Keep {
+            self.replace(port, data, addr)?;
+        }
+        self.update_silence(Some(addr.ip))?;
+        self.docker.run(self.factory.start(self.server(port)?))?;
+        self.roll.set_state(port, ProcessState::Running);
+        self.await_node(port)
+    }
+
+    fn await_node(&mut self, port: Port) -> LiveResult {
+        let (server, door) = (self.server(port)?, self.holder(self.roll.ip(port)?)?.door);
+        let begun = Instant::now();
+        loop {
+            if let Some(version) = version_at(door) {
+                self.version = version;
+                return Ok(());
+            }
+            let has_ended =
+                begun.elapsed() > Duration::from_millis(500) && !self.is_running(server);
+            if has_ended || begun.elapsed() > START_TIMEOUT {
+                let log = self.log_text(port);
+                let last = log.trim_end().lines().last().unwrap_or("nothing").to_owned();
+                return Err(LiveError::unreachable(format!(
+                    "redis-server of {} does not answer at {door} as node {port}; it said: {last}",
+                    self.docker.image()
+                )));
+            }
+            thread::sleep(POLL);
+        }
+    }
+
+    fn is_running(&self, server: &str) -> bool {
+        let asked = self.factory.api.inspect_container(server, None::<InspectContainerOptions>);
+        let seen = self.docker.run(asked);
+        seen.is_ok_and(|seen| seen.state.and_then(|state| state.running) == Some(true))
+    }
+
+    /// Whether the node's server exits on its own within [`EXIT_TIMEOUT`], as after SHUTDOWN.
+    fn is_ending(&self, port: Port) -> Result<bool, LiveError> {
+        let begun = Instant::now();
+        loop {
+            let seen = self.factory.api.inspect_container(self.server(port)?, None);
+            let seen =
+                self.docker.run(seen).map_err(|error| LiveError::engine(error_message(&error)))?;
+            let runs = seen.state.and_then(|state| state.running) != Some(false);
+            if !runs || begun.elapsed() > EXIT_TIMEOUT {
+                return Ok(!runs);
+            }
+            thread::sleep(POLL);
+        }
+    }
+
+    /// Returns the text of a new node's redis.conf.
+    fn conf(&self, port: Port) -> String {
+        let all = settings::of_a_node(port, &self.options).into_iter();
+        all.map(|(name, value)| format!("{name} {value}\n")).collect()
+    }
+
+    /// Returns how to start a node with the redis.conf `conf`, on the ports of `addr`.
+    fn start_config(&self, port: Port, conf: String, addr: Addr) -> Result<StartConfig, LiveError> {
+        let flags = settings::flags(port, &self.options, self.bus_flags);
+        archive::single_file(SETTINGS, &(conf + &settings::port_lines(addr)))
+            .map(|files| StartConfig { files, flags })
+            .map_err(|error| LiveError::host(format!("redis.conf cannot be packed: {error}")))
+    }
+
+    fn server(&self, port: Port) -> Result<&str, LiveError> {
+        self.roll.ip(port)?;
+        let server = self.servers.get(&port).map(String::as_str);
+        server.ok_or_else(|| LiveError::invalid(format!("{port} has no container")))
+    }
+
+    /// Sends SIGKILL to the node's container, even a paused one, and records the new state.
+    fn end(&mut self, port: Port, standing: ProcessState) -> LiveResult {
+        self.signal(port, "SIGKILL")?;
+        self.roll.set_state(port, standing);
+        Ok(())
+    }
+
+    fn signal(&self, port: Port, signal: &str) -> LiveResult {
+        let server = self.server(port)?;
+        let options = KillContainerOptionsBuilder::default().signal(signal).build();
+        let done = self.docker.run(self.factory.api.kill_container(server, Some(options)));
+        done.map_err(|error| {
+            LiveError::engine(format!("{port} cannot get {signal}: {}", error_message(&error)))
+        })
+    }
+
+    /// Replaces a node's container with one at the real address `addr`, which gets the files that
+    /// `data` keeps.
+    pub(super) fn replace(&mut self, port: Port, data: DiskState, addr: Addr) -> LiveResult {
+        let (kept, conf) = self.kept_files(port, data)?;
+        let config = self.start_config(port, conf, addr)?;
+        let log = self.log_text(port);
+        self.past_logs.insert(port, log);
+        let (old, holder) = (self.server(port)?, self.holder(addr.ip)?);
+        let (api, factory) = (&self.factory.api, &self.factory);
+        let server = self.docker.run(async {
+            let removed = container::remove(api, old).await;
+            removed.map_err(|error| LiveError::engine(error_message(&error)))?;
+            factory.make_node(port, &holder.id, kept, config).await
+        })?;
+        self.servers.insert(port, server);
+        Ok(())
+    }
+
+    /// Returns a tar archive of the files that `data` keeps, and the text of redis.conf.
+    fn kept_files(
+        &self,
+        port: Port,
+        data: DiskState,
+    ) -> Result<(Option<Bytes>, String), LiveError> {
+        let server = self.server(port)?;
+        let fetch = |name| self.docker.run(archive::fetch(&self.factory.api, server, name));
+        match data {
+            DiskState::Keep => {
+                let conf = fetch(SETTINGS).and_then(|conf| archive::text_of(&conf));
+                let (files, conf) = fetch(archive::ALL_FILES).zip(conf).ok_or_else(|| {
+                    LiveError::engine(format!("the engine cannot copy the files of {port}"))
+                })?;
+                Ok((Some(files), conf + "\n"))
+            }
+            DiskState::Empty | DiskState::TornConfig => Ok((fetch(NODES_CONF), self.conf(port))),
+            DiskState::LostConfig => Ok((None, self.conf(port))),
+        }
+    }
+}
+
+impl LinkFaults for Containers {
+    fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
+        let namespace = self.firewall(port)?.namespace().map(Path::to_owned);
+        self.addresses.record_proxy()?;
+        Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace })
+    }
+
+    fn firewall(&mut self, port: Port) -> Result<&mut Firewall, LiveError> {
+        self.firewall_at(self.roll.ip(port)?)
+    }
+
+    fn paths(&mut self) -> &mut ProxiedLinks {
+        &mut self.paths
+    }
+}
+
+impl Nodes for Containers {
+    fn roll(&self) -> &NodeRegistry {
+        &self.roll
+    }
+
+    fn as_containers(&mut self) -> Option<&mut Containers> {
+        Some(self)
+    }
+
+    fn describe(&self) -> String {
+        format!("redis-server {} in containers of {}", self.version, self.docker.image())
+    }
+
+    fn door(&self, port: Port) -> Option<SocketAddrV4> {
+        self.holders.get(&self.roll.addr(port)?.ip).map(|holder| holder.door)
+    }
+
+    /// Always `None`: a container's PIDs are not meaningful on this machine.
+    fn pid(&self, _: Port) -> Option<u32> {
+        None
+    }
+
+    fn file(&self, port: Port, name: &str) -> String {
+        let Ok(server) = self.server(port) else { return String::new() };
+        let archive = self.docker.run(archive::fetch(&self.factory.api, server, name));
+        archive.and_then(|archive| archive::text_of(&archive)).unwrap_or_default()
+    }
+
+    fn log_text(&self, port: Port) -> String {
+        let mut text = self.past_logs.get(&port).cloned().unwrap_or_default();
+        let Ok(server) = self.server(port) else { return text };
+        text.push_str(&self.docker.run(archive::log(&self.factory.api, server)));
+        text
+    }
+
+    fn add(&mut self, port: Port) -> LiveResult {
+        self.add_at(port, Addr::loopback(port.number()))
+    }
+
+    fn add_at(&mut self, port: Port, at: Addr) -> LiveResult {
+        self.roll.may_add(port)?;
+        self.start_nodes(&[(port, at)])
+    }
+
+    fn expect_sentinel(&mut self, port: Port) -> LiveResult {
+        self.roll.may_add(port)?;
+        self.options.added_sentinels.push(port);
+        Ok(())
+    }
+
+    fn kill(&mut self, port: Port) -> LiveResult {
+        self.roll.may_kill(port)?;
+        self.end(port, ProcessState::Ended)
+    }
+
+    fn terminate(&mut self, port: Port) -> LiveResult {
+        self.roll.may_kill(port)?;
+        self.signal(port, "SIGTERM")
+    }
+
+    /// Silences the machine before killing the process, so that peers see no connection reset.
+    fn crash(&mut self, port: Port) -> LiveResult {
+        self.roll.may_crash(port)?;
+        self.attach_filters()?;
+        self.addresses.silent.insert(self.roll.ip(port)?);
+        self.update_filters()?;
+        match self.roll.state(port) {
+            Some(ProcessState::Running | ProcessState::Paused) => {
+                self.end(port, ProcessState::Crashed)
+            }
+            _ => {
+                self.roll.set_state(port, ProcessState::Crashed);
+                Ok(())
+            }
+        }
+    }
+
+    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
+        self.start_again(port, data, None)
+    }
+
+    fn restart_at(&mut self, port: Port, data: DiskState, at: Addr) -> LiveResult {
+        let addr = self.real_addr(at)?;
+        self.start_again(port, data, Some(addr))
+    }
+
+    fn close_ports(&mut self, ports: &[(Port, Service)]) -> LiveResult {
+        match ports {
+            [] => Ok(()),
+            _ => Err(LiveError::unsupported(
+                "the ports of a container stay open: use --on processes",
+            )),
+        }
+    }
+
+    fn vacate(&mut self, ips: &[Ipv4Addr]) -> LiveResult {
+        self.addresses.vacant = ips.to_vec();
+        self.update_silence(None)
+    }
+
+    fn pause(&mut self, port: Port) -> LiveResult {
+        self.roll.may_pause(port)?;
+        let done = self.docker.run(self.factory.api.pause_container(self.server(port)?));
+        done.map_err(|error| {
+            LiveError::engine(format!("{port} cannot be paused: {}", error_message(&error)))
+        })?;
+        self.roll.set_state(port, ProcessState::Paused);
+        Ok(())
+    }
+
+    fn resume(&mut self, port: Port) -> LiveResult {
+        self.roll.may_resume(port)?;
+        let done = self.docker.run(self.factory.api.unpause_container(self.server(port)?));
+        done.map_err(|error| {
+            LiveError::engine(format!("{port} cannot resume: {}", error_message(&error)))
+        })?;
+        self.roll.set_state(port, ProcessState::Running);
+        Ok(())
+    }
+
+    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
+        self.cut_all(&[(from, to)])
+    }
+
+    fn cut_all(&mut self, links: &[(Port, Port)]) -> LiveResult {
+        links
+            .iter()
+            .try_for_each(|&(from, to)| self.roll.ip(from).and(self.roll.ip(to)).map(drop))?;
+        self.attach_filters()?;
+        self.cuts.extend(links);
+        self.update_filters()
+    }
+
+    fn heal(&mut self, from: Port, to: Port) -> LiveResult {
+        self.roll.ip(from).and(self.roll.ip(to))?;
+        self.paths.heal(from, to);
+        self.cuts.remove(&(from, to));
+        self.update_filters()
+    }
+
+    fn heal_all(&mut self) -> LiveResult {
+        self.paths.heal_all();
+        self.cuts.clear();
+        self.update_filters()
+    }
+
+    fn slow(
+        &mut self,
+        from: Port,
+        to: Port,
+        latency: SimDuration,
+        jitter: SimDuration,
+    ) -> LiveResult {
+        self.slow_down(from, to, latency, jitter)
+    }
+
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
+        self.lose_some(from, to, percent)
+    }
+
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
+        self.drop_some(kind, from, to)
+    }
+
+    fn drop_none(&mut self) -> LiveResult {
+        self.paths.drop_none();
+        Ok(())
+    }
+
+    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
+        self.break_connections(one, other)
+    }
+}
+
+impl Drop for Containers {
+    fn drop(&mut self) {
+        // A firewall table disappears with its network namespace.
+        self.firewalls.values_mut().for_each(Firewall::leave);
+        if self.options.afterwards == CleanupPolicy::Remove {
+            let removed = self.docker.run(remove_run(&self.factory.api, &self.factory.run));
+            if let Err(err) = removed {
+                errln!("{err}; run `hashslot clean`");
+            }
+        }
+        interrupt::unregister(&self.factory.run);
+    }
+}
