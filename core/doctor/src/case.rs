@@ -8,6 +8,7 @@ use hashslot_base::{NodeId, SimDuration};
 use hashslot_message::{Arg, Message, message};
 use hashslot_node::Version;
 use hashslot_sim::Session;
+use hashslot_sim::actor::Process;
 use hashslot_sim::step::{Port, Step};
 
 use crate::copy::compare::Weight;
@@ -18,7 +19,7 @@ use crate::copy::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, is_failing};
 use crate::copy::steps::{self, Pfail};
 use crate::paste::{PartKind, Paste};
 use crate::report::{SimulatedCopy, Text};
-use crate::{Release, nodes};
+use crate::{ContainerState, Release, nodes};
 
 /// The maximum number of nodes to simulate. The simulation time is quadratic in this number.
 const NODES_MAX: usize = 48;
@@ -173,10 +174,33 @@ fn make_copy(layout: &Layout, names: &[String]) -> Option<Played> {
     let unknown = layout.select(|row| row.has("noaddr")).into_iter().filter(is_unknown);
     let mut last: Vec<Scripted> =
         unknown.map(|node| Step::Kill(script::port(node)).into()).collect();
+    last.extend(container_steps(layout, &copy.session));
     last.extend(play::placement(layout));
     if last.is_empty() && copy.steps.is_empty() {
         last.push(Step::Run(SimDuration::from_millis(100)).into());
     }
     last.iter().for_each(|step| copy.append(step));
     Some(copy)
+}
+
+/// The steps that give each simulated node the state of its container.
+///
+/// They follow the comparison with the tables. A stopped container takes its address along, so its
+/// peers list it as `connected`, which in the copy holds only for a paused node.
+fn container_steps(layout: &Layout, copy: &Session) -> Vec<Scripted> {
+    let world = copy.world();
+    let mut steps = Vec::new();
+    for node in 0..layout.members.len() {
+        let port = script::port(node);
+        let Some(server) = world.find(port).and_then(|actor| world.server(actor)) else { continue };
+        match (layout.container_state(node), &server.process) {
+            (_, Process::Ended) => {}
+            (Some(ContainerState::Stopped), _) => steps.push(Step::Kill(port).into()),
+            (Some(ContainerState::Paused), Process::Running) => {
+                steps.push(Step::Pause(port).into());
+            }
+            _ => {}
+        }
+    }
+    steps
 }

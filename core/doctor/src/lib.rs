@@ -16,6 +16,7 @@
 
 pub mod capture;
 mod case;
+mod container;
 mod copy;
 mod deployment;
 mod disagreements;
@@ -32,6 +33,8 @@ mod sentinel;
 mod symptoms;
 mod trial;
 
+#[doc(hidden)]
+pub use container::{Container, ContainerState};
 #[doc(hidden)]
 pub use deployment::wanted_files;
 pub use paste::{Paste, ReadError};

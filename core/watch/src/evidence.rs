@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hashslot_base::NodeId;
 use hashslot_doctor::paste::Input;
 use hashslot_doctor::report::{Outcome, Text};
-use hashslot_doctor::{Paste, Report, diagnose_named};
+use hashslot_doctor::{Container, Paste, Report, diagnose_named};
 use hashslot_message::{Message, message};
 use hashslot_stage::observed::ObservedCluster;
 
@@ -20,6 +20,8 @@ pub type Diagnosis = Report<Text>;
 #[derive(Clone, Debug)]
 pub struct Evidence {
     names: BTreeMap<NodeId, String>,
+    /// The containers of the nodes that have not answered.
+    containers: BTreeMap<NodeId, Container>,
     /// The replies of each node that has answered, as redis-cli shows them.
     transcripts: Vec<(NodeId, Box<str>)>,
     settings: String,
@@ -39,6 +41,7 @@ impl Evidence {
             status::names(observed, |node| status::is_silent(node) && !status::is_suspected(node));
         Evidence {
             names: nodes().map(|(id, node)| (*id, node.name.clone())).collect(),
+            containers: silent_containers(cluster),
             transcripts: transcripts.collect(),
             settings: settings.cloned().unwrap_or_default(),
             unmarked: (!silent.is_empty()).then(|| {
@@ -69,6 +72,7 @@ impl Evidence {
         }
         // A setting that was not asked for is unknown. In a file, it would have its default.
         paste.configs.iter_mut().for_each(|config| config.is_file = false);
+        paste.node_containers.clone_from(&self.containers);
         let mut report = diagnose_named(&paste, &self.names);
         if let Some(remark) = self.unmarked.clone().map(Text::from) {
             if matches!(report.outcome, Outcome::Healthy | Outcome::Inconclusive) {
@@ -86,8 +90,18 @@ impl Evidence {
     pub(crate) fn bytes(&self) -> usize {
         let names = self.names.values().map(|name| 2 * size_of::<(NodeId, String)>() + name.len());
         let texts = self.transcripts.iter().map(|entry| size_of_val(entry) + entry.1.len());
-        names.chain(texts).sum::<usize>() + self.settings.len()
+        let containers = self
+            .containers
+            .values()
+            .map(|one| 2 * size_of::<(NodeId, Container)>() + one.name.len());
+        names.chain(texts).chain(containers).sum::<usize>() + self.settings.len()
     }
+}
+
+/// Docker is asked less often than the nodes, so a node's answer outweighs its container's state.
+fn silent_containers(cluster: &Cluster) -> BTreeMap<NodeId, Container> {
+    let silent = cluster.nodes.iter().filter(|(_, node)| node.live.is_none());
+    silent.filter_map(|(id, node)| Some((*id, node.container.clone()?))).collect()
 }
 
 /// The node whose table alone counts while a reshard runs. Slots then change hands between the

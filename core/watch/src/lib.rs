@@ -28,6 +28,7 @@ mod table;
 
 pub use evidence::{Diagnosis, Evidence};
 pub use frame::{Event, EventKind, Frame};
+pub use hashslot_doctor::{Container, ContainerState};
 pub use history::History;
 pub use poll::{Answer, NodePoll, Poll, Replies, Reply};
 pub use protocol::*;

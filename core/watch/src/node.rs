@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_doctor::Release;
+use hashslot_doctor::{Container, Release};
 use hashslot_node::Opinion;
 
 use crate::info::Info;
@@ -22,6 +22,7 @@ pub struct Node {
     pub name: String,
     /// The name of the node's container, or else its port in the lesson.
     pub given_name: Option<String>,
+    pub container: Option<Container>,
     pub lesson_port: Option<u16>,
     pub reached_at: Option<String>,
     /// The address that the tables list.
@@ -85,6 +86,7 @@ impl Node {
             self.given_name = name;
             self.name.clear();
         }
+        self.container.clone_from(&poll.container);
         self.lesson_port = poll.lesson_port.or(self.lesson_port);
         self.reached_at = poll.address.as_deref().map(printable).or(self.reached_at.take());
         match &poll.answer {

@@ -1,6 +1,7 @@
 //! The input of the model: the replies of the nodes to one round of commands.
 
 use hashslot_base::NodeId;
+use hashslot_doctor::Container;
 use serde::{Deserialize, Serialize};
 
 use crate::info::Info;
@@ -24,6 +25,9 @@ pub struct NodePoll {
     pub id: NodeId,
     /// The name of the node's Compose service or container.
     pub name: Option<String>,
+    /// The node's container, if the poller asks Docker and the container still exists.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub container: Option<Container>,
     /// The node's port in the lesson that is being replayed.
     pub lesson_port: Option<u16>,
     /// The `HOST:PORT` at which the poller has reached the node, which may announce another.

@@ -20,7 +20,7 @@ use crate::real::observe::Dialer;
 use link::Link;
 use roster::{Discovery, Links, Roster};
 pub use route::Door;
-use route::{Peer, Seed};
+use route::{Peer, Scan, Seed};
 use session::Query;
 
 /// The default time between two polls.
@@ -29,13 +29,13 @@ const TABLES_PER_POLL: usize = 6;
 /// A stranger, or a server that refuses us, is asked only in one of this many rounds.
 const BACKOFF_ROUNDS: u64 = 4;
 
-type SeedSource = Box<dyn FnMut() -> Vec<Seed> + Send>;
+type SeedSource = Box<dyn FnMut() -> Scan + Send>;
 
 /// The connections to the nodes of one cluster.
 pub struct Poller {
     dialer: Dialer,
     source: SeedSource,
-    seeds: Vec<Seed>,
+    scan: Scan,
     links: Links,
     roster: Roster,
     round: u64,
@@ -57,13 +57,13 @@ impl Poller {
             let server_name = server_names.get(&addr).unwrap_or(&peer.host).clone();
             Seed { route: vec![Peer { server_name, ..peer }], name, lesson_port: alias }
         };
-        let source = Box::new(move || doors().into_iter().map(&seed).collect());
+        let source = Box::new(move || Scan::of(doors().into_iter().map(&seed)));
         Poller::new(dialer, source, Discovery::Off)
     }
 
     fn new(dialer: Dialer, source: SeedSource, discovery: Discovery) -> Poller {
         let (links, roster) = (Links::new(), Roster::new(discovery));
-        Poller { dialer, source, seeds: Vec::new(), links, roster, round: 0, time_ms: 0 }
+        Poller { dialer, source, scan: Scan::default(), links, roster, round: 0, time_ms: 0 }
     }
 
     /// Asks all nodes at once. Waits for at most `timeout`, and not at all for a node that is
@@ -73,7 +73,7 @@ impl Poller {
         // The system's clock may be set back.
         self.time_ms = (now.as_millis() as u64).max(self.time_ms + 1);
         self.run_round(timeout);
-        Poll { time_ms: self.time_ms, nodes: self.roster.report(&mut self.links) }
+        Poll { time_ms: self.time_ms, nodes: self.roster.report(&self.scan, &mut self.links) }
     }
 
     /// Passes a poll to `sink` at every `interval`.
@@ -96,17 +96,17 @@ impl Poller {
 
     fn run_round(&mut self, timeout: Duration) {
         self.round += 1;
-        self.seeds = (self.source)();
+        self.scan = (self.source)();
         self.update_links();
         self.ask();
         let deadline = Instant::now() + timeout;
         self.links.values_mut().for_each(|link| link.wait(deadline));
         self.links.values_mut().for_each(Link::end_round);
-        self.roster.update(&self.seeds, &self.links);
+        self.roster.update(&self.scan.seeds, &self.links);
     }
 
     fn update_links(&mut self) {
-        let named = self.seeds.iter().map(|seed| seed.route.clone());
+        let named = self.scan.seeds.iter().map(|seed| seed.route.clone());
         let routes: BTreeSet<_> = named.chain(self.roster.routes()).collect();
         self.links.retain(|route, _| routes.contains(route));
         for route in routes {

@@ -10,7 +10,7 @@ use hashslot_core::base::NodeId;
 use hashslot_watch::{Answer, NodePoll};
 
 use super::link::Link;
-use super::route::{Peer, Route, Seed};
+use super::route::{Peer, Route, Scan, Seed};
 use super::session::{Listing, View};
 
 /// Each node takes a thread and a socket, and macOS allows 256 open files by default.
@@ -108,8 +108,8 @@ impl Roster {
         self.members.get(&id).is_some_and(|member| member.contact.is_none())
     }
 
-    pub fn report(&self, links: &mut Links) -> Vec<NodePoll> {
-        self.members.iter().map(|(&id, member)| member.report(id, links)).collect()
+    pub fn report(&self, scan: &Scan, links: &mut Links) -> Vec<NodePoll> {
+        self.members.iter().map(|(&id, member)| member.report(id, scan, links)).collect()
     }
 
     fn admit(&mut self, id: NodeId) -> Option<&mut Member> {
@@ -141,7 +141,7 @@ impl Member {
         self.announced.iter().map(|peer| vec![peer.clone()])
     }
 
-    fn report(&self, id: NodeId, links: &mut Links) -> NodePoll {
+    fn report(&self, id: NodeId, scan: &Scan, links: &mut Links) -> NodePoll {
         let contact = self.contact.as_ref();
         let route = contact.map(|contact| contact.route.clone());
         let route = route.or_else(|| self.announced_routes().next());
@@ -150,9 +150,11 @@ impl Member {
             Some(None) if contact.is_none() => Answer::Pending,
             _ => Answer::Silent,
         };
+        let name = self.seed().and_then(|seed| seed.name.as_ref());
         NodePoll {
             id,
-            name: self.seed().and_then(|seed| seed.name.clone()),
+            name: name.cloned(),
+            container: name.and_then(|name| scan.containers.get(name)).cloned(),
             lesson_port: self.seed().and_then(|seed| seed.lesson_port),
             address: contact.map(|contact| contact.address.clone()),
             answer,

@@ -1,7 +1,10 @@
 //! The addresses that the poller dials.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::net::SocketAddr;
+
+use hashslot_watch::Container;
 
 /// A node that the caller has already located.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,6 +34,21 @@ pub struct Seed {
     pub route: Route,
     pub name: Option<String>,
     pub lesson_port: Option<u16>,
+}
+
+/// What the user has named, as of the latest look.
+#[derive(Clone, Default)]
+pub struct Scan {
+    pub seeds: Vec<Seed>,
+    /// By the name of the seed. A stopped container is here, although it has no seed any more.
+    pub containers: BTreeMap<String, Container>,
+}
+
+impl Scan {
+    /// A scan of servers whose containers, if they have any, are unknown.
+    pub fn of(seeds: impl IntoIterator<Item = Seed>) -> Scan {
+        Scan { seeds: seeds.into_iter().collect(), containers: BTreeMap::new() }
+    }
 }
 
 impl Peer {

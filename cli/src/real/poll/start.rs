@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use super::link::Link;
 use super::roster::{Discovery, NODES_MAX};
-use super::route::{Peer, Seed};
+use super::route::{Peer, Scan, Seed};
 use super::session::{TIMEOUT, View, timed_out};
 use super::{Poller, SeedSource};
 use crate::real::backend::Location;
@@ -43,7 +43,7 @@ impl Poller {
         let mut warnings = Vec::new();
         let mut explained = BTreeSet::new();
         for (route, link) in &self.links {
-            let is_named = self.seeds.iter().any(|seed| seed.route == *route);
+            let is_named = self.scan.seeds.iter().any(|seed| seed.route == *route);
             if let Some(failure) = link.failure()
                 && (is_named || failure.refusal.is_some())
             {
@@ -71,7 +71,7 @@ impl Poller {
     }
 
     fn named_views(&self) -> impl Iterator<Item = &View> {
-        self.seeds.iter().filter_map(|seed| self.links.get(&seed.route)?.view())
+        self.scan.seeds.iter().filter_map(|seed| self.links.get(&seed.route)?.view())
     }
 
     fn await_first_table(&mut self, location: &Location) -> LiveResult {
@@ -79,7 +79,7 @@ impl Poller {
         loop {
             self.run_round(ROUND_TIMEOUT);
             ensure!(
-                !self.seeds.is_empty(),
+                !self.scan.seeds.is_empty(),
                 Unreachable,
                 "{location} has no running node: start the cluster"
             );
@@ -90,7 +90,7 @@ impl Poller {
             if failures.len() == self.links.len() || Instant::now() > deadline {
                 let clearest = failures.iter().min_by_key(|failure| failure.refusal.is_none());
                 let error = clearest.map(|failure| failure.error.clone());
-                return Err(error.unwrap_or_else(|| timed_out(&self.seeds[0].route[0])));
+                return Err(error.unwrap_or_else(|| timed_out(&self.scan.seeds[0].route[0])));
             }
             thread::sleep(RETRY_PAUSE);
         }
@@ -119,30 +119,37 @@ fn addresses(all: &[Address]) -> SeedSource {
         name: None,
         lesson_port: None,
     };
-    let seeds: Vec<Seed> = all.iter().map(seed).collect();
-    Box::new(move || seeds.clone())
+    let scan = Scan::of(all.iter().map(seed));
+    Box::new(move || scan.clone())
 }
 
 /// Scans on a thread of its own, so that a slow or absent engine delays no poll.
 fn containers(names: &ContainerNames) -> Result<SeedSource, LiveError> {
     let mut tracker = Tracker::open(names)?;
-    let mut latest = tracker.containers();
+    let mut latest = scan_of(&tracker);
     let (outbox, scans) = mpsc::channel();
     thread::spawn(move || {
-        while outbox.send(tracker.containers()).is_ok() {
+        while outbox.send(scan_of(&tracker)).is_ok() {
             thread::sleep(SCAN_INTERVAL);
             tracker.refresh();
         }
     });
-    let seed = |container: &NamedContainer| Seed {
-        route: container.doors.iter().copied().map(Peer::from).collect(),
-        name: Some(container.name.clone()),
-        lesson_port: None,
-    };
     Ok(Box::new(move || {
         if let Some(scan) = scans.try_iter().last() {
             latest = scan;
         }
-        latest.iter().map(seed).collect()
+        latest.clone()
     }))
+}
+
+fn scan_of(tracker: &Tracker) -> Scan {
+    Scan { seeds: tracker.containers().iter().map(seed_of).collect(), containers: tracker.states() }
+}
+
+fn seed_of(container: &NamedContainer) -> Seed {
+    Seed {
+        route: container.doors.iter().copied().map(Peer::from).collect(),
+        name: Some(container.name.clone()),
+        lesson_port: None,
+    }
 }

@@ -11,6 +11,7 @@ use hashslot_lesson::format::Stage;
 use super::members::{self, Member};
 use super::snapshot::{DEFAULT_NODE_TIMEOUT, Snapshot, View, is_flagged, is_healthy, slot_set};
 use crate::paste::Row;
+use crate::{Container, ContainerState};
 
 /// If nodes change address: the first simulated node's initial address, and its new IP address.
 const FIRST_ADDRESS: SocketAddrV4 = SocketAddrV4::new(Ipv4Addr::new(198, 51, 100, 1), 6379);
@@ -72,6 +73,15 @@ impl<'a> Layout<'a> {
 
     pub fn row(&self, node: usize) -> &Row {
         &self.members[node].row
+    }
+
+    /// The container of a silent node, if the caller has asked Docker about it.
+    pub fn container(&self, node: usize) -> Option<&Container> {
+        self.snapshot.paste.node_containers.get(&self.row(node).id)
+    }
+
+    pub fn container_state(&self, node: usize) -> Option<ContainerState> {
+        self.container(node).map(|container| container.state)
     }
 
     pub fn index_of(&self, id: NodeId) -> Option<usize> {

@@ -26,6 +26,7 @@ use super::layout::Layout;
 use super::migrations::{self, MIGRATIONS_MAX, SampleKeys};
 use super::script::{Scripted, command, command_with_id, port, range_command};
 use super::snapshot::{FULL_COVERAGE, VALIDITY_FACTOR, is_failing, slot_set};
+use crate::ContainerState;
 use crate::paste::{OpenSlot, Row};
 
 /// Long enough for every node to reconnect, which it attempts every 100 ms. The wait ends between
@@ -155,9 +156,12 @@ impl Script<'_> {
         nodes
     }
 
-    /// Pauses `node` if its pasted link state is `connected`, and kills it otherwise.
+    /// Pauses `node` if its pasted link state is `connected` or its container is paused, and kills
+    /// it otherwise.
     fn stop(&mut self, node: usize) {
-        let stop = if self.layout.row(node).is_connected { Step::Pause } else { Step::Kill };
+        let is_paused = self.layout.container_state(node) == Some(ContainerState::Paused);
+        let keeps_links = is_paused || self.layout.row(node).is_connected;
+        let stop = if keeps_links { Step::Pause } else { Step::Kill };
         self.push(stop(port(node)));
     }
 

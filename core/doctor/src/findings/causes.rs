@@ -9,7 +9,7 @@ use hashslot_message::{Message, message, plural};
 use hashslot_sim::step::Port;
 
 use super::{Cause, Draft, network, shell, wording};
-use crate::case::Case;
+use crate::case::{Case, port_in_copy};
 use crate::copy::layout::Layout;
 use crate::copy::snapshot::{VALIDITY_FACTOR, is_failing};
 use crate::paste::PartKind;
@@ -223,6 +223,10 @@ fn is_bus_open(case: &Case, node: Port, peer: Port) -> Option<Question<Text>> {
 }
 
 fn is_it_running(case: &Case, node: usize) -> Option<Question<Text>> {
+    // Docker has already answered this.
+    if shell::start_container(case, port_in_copy(node)?).is_some() {
+        return None;
+    }
     let purpose = message!(
         "If {node} answers, it is running, and the problem is the network or its address.",
         node = case.names[node]

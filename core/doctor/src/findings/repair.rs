@@ -22,7 +22,7 @@ pub fn restate(case: &Case, draft: &Draft, proposal: &Proposal) -> Option<Repair
     let Failures { unhealed, lossy } =
         if is_tried { trial::on_all_servers(case, &plan.steps()) } else { Failures::default() };
     let mut actions: Vec<Message> =
-        plan.groups().flat_map(|group| wording::action(&group)).collect();
+        plan.groups().flat_map(|group| wording::action(case, &group)).collect();
     let is_guarded = plan.operations().iter().any(shell::needs_one_database);
     actions.extend(is_guarded.then(wording::other_databases));
     actions.extend(promotion(&proposal.promoted).map(Message::from));

@@ -7,6 +7,7 @@ use hashslot_diagnosis::planner::migration::BATCH_KEYS_MAX;
 use hashslot_message::message;
 use hashslot_sim::step::{AddressStep, BUS_OFFSET, Port, Step};
 
+use crate::ContainerState;
 use crate::case::Case;
 use crate::copy::members::Member;
 use crate::nodes::client_port;
@@ -62,9 +63,12 @@ fn line(case: &Case, operation: &Operation) -> Option<Text> {
 fn manual_step(case: &Case, step: &Step) -> Option<Text> {
     let name = |node: Port| Some(&case.names[case.index(node)?]);
     Some(match *step {
-        Step::Restart { node, .. } | Step::Resume(node) => {
-            Text::Comment(message!("Start {node} again, with its files.", node = name(node)?))
-        }
+        Step::Restart { node, .. } | Step::Resume(node) => match start_container(case, node) {
+            Some(command) => Text::Verbatim(command),
+            None => {
+                Text::Comment(message!("Start {node} again, with its files.", node = name(node)?))
+            }
+        },
         Step::Heal(None) | Step::Undrop => Text::Comment(message!(
             "Repair the network, so that each node reaches the bus port of each other."
         )),
@@ -75,6 +79,20 @@ fn manual_step(case: &Case, step: &Step) -> Option<Text> {
         Step::Run(span) => Text::Verbatim(format!("sleep {}", span.millis().div_ceil(1_000))),
         _ => return None,
     })
+}
+
+/// The Docker command that lets the container of `node` run again; `None` if no container of the
+/// node is known to be stopped or paused.
+pub fn start_container(case: &Case, node: Port) -> Option<String> {
+    let container = case.layout.container(case.index(node)?)?;
+    let subcommand = match container.state {
+        ContainerState::Stopped => "start",
+        ContainerState::Paused => "unpause",
+        ContainerState::Running => return None,
+    };
+    // Quotes do not keep Docker from reading a name as an option.
+    let end_of_options = if container.name.starts_with('-') { "-- " } else { "" };
+    Some(format!("docker {subcommand} {end_of_options}{}", word(&container.name)))
 }
 
 fn send(case: &Case, node: Port, words: &[Word]) -> Option<String> {

@@ -11,7 +11,8 @@ use hashslot_diagnosis::{Action, Advice, Obstacle, Problem, Wording, slot_ranges
 use hashslot_message::{Arg, Message, Sentence, message, plural, sentence};
 use hashslot_sim::step::Port;
 
-use super::{Cause, Draft};
+use super::{Cause, Draft, shell};
+use crate::ContainerState;
 use crate::case::Case;
 use crate::copy::script::port;
 use crate::nodes::client_port;
@@ -82,7 +83,12 @@ pub fn heals(span: SimDuration) -> Sentence {
 pub fn advice(case: &Case, draft: &Draft, advice: &Advice) -> Statement<Text> {
     let changes_owners =
         matches!(advice, Advice::FixSlots) || matches!(draft.problem, Problem::SlotOpen(_));
-    statement(case, advice.sentence(), changes_owners.then(other_databases))
+    let mut more = Vec::from_iter(changes_owners.then(other_databases));
+    if let Advice::BringBack(nodes) = advice {
+        let commands = nodes.iter().filter_map(|&node| shell::start_container(case, node));
+        more.extend(commands.map(|command| message!("Run `{command}`.", command)));
+    }
+    statement(case, advice.sentence(), more)
 }
 
 /// The warning for a repair that changes the owner of a slot.
@@ -95,14 +101,9 @@ pub fn other_databases() -> Message {
 }
 
 /// Describes a group of actions, in one or more messages.
-pub fn action(group: &ActionGroup) -> Vec<Message> {
+pub fn action(case: &Case, group: &ActionGroup) -> Vec<Message> {
     match group.action {
-        Action::On(_, NodeAction::Restart | NodeAction::Resume) => {
-            vec![message!(
-                "Start {node} again. If a process still runs, repair its network.",
-                node = Arg::abridged(&group.nodes)
-            )]
-        }
+        Action::On(_, NodeAction::Restart | NodeAction::Resume) => bring_back(case, &group.nodes),
         Action::FinishMoves { moves, left_open: 0 }
             if moves.iter().all(|open| open.stage == MoveStage::Released) =>
         {
@@ -131,6 +132,30 @@ pub fn action(group: &ActionGroup) -> Vec<Message> {
         }
         _ => vec![group.sentence().into()],
     }
+}
+
+/// Says how to bring back `nodes`. Only Docker knows why a node is silent; a table does not.
+fn bring_back(case: &Case, nodes: &[Port]) -> Vec<Message> {
+    let mut messages = Vec::new();
+    let mut unexplained = Vec::new();
+    for &node in nodes {
+        match case.index(node).and_then(|index| case.layout.container_state(index)) {
+            Some(ContainerState::Stopped) => {
+                messages.push(message!("The container of {node} is stopped. Start it.", node));
+            }
+            Some(ContainerState::Paused) => {
+                messages.push(message!("The container of {node} is paused. Unpause it.", node));
+            }
+            Some(ContainerState::Running) | None => unexplained.push(node),
+        }
+    }
+    if !unexplained.is_empty() {
+        messages.push(message!(
+            "Start {node} again. If a process still runs, repair its network.",
+            node = Arg::abridged(&unexplained)
+        ));
+    }
+    messages
 }
 
 fn obstacle(obstacle: &Obstacle) -> Sentence {

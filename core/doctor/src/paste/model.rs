@@ -7,6 +7,7 @@ use hashslot_message::{Message, message};
 use serde::{Deserialize, Serialize};
 
 use super::{Files, LogName, Topics};
+use crate::Container;
 use crate::errors::Library;
 
 /// Everything that was recognised in a text.
@@ -42,6 +43,9 @@ pub struct Paste {
     /// What the lines outside the logs mention.
     #[doc(hidden)]
     pub topics: Topics,
+    /// The containers of silent nodes. No text has them: a caller that asks Docker adds them.
+    #[doc(hidden)]
+    pub node_containers: BTreeMap<NodeId, Container>,
 }
 
 /// A range of input lines in one format, such as a log or a CLUSTER NODES reply.

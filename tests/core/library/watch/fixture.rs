@@ -89,6 +89,7 @@ impl Fixture {
         let polled = |(index, member): (usize, &Member)| NodePoll {
             id: id(index),
             name: None,
+            container: None,
             lesson_port: None,
             address: Some(format!("127.0.0.1:{}", 7000 + index)),
             answer: match member.is_silent {

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bollard::models::ContainerSummary;
+use hashslot_watch::{Container, ContainerState};
 
 use super::discovery::{ContainerNames, NamedContainer, no_server, project_of, select};
 use super::inspection::{Inspection, label, list, name_of};
@@ -69,19 +70,33 @@ impl Tracker {
     /// Returns the containers with a server, paused or not. The only container of a project's
     /// service has the name of that service.
     pub fn containers(&self) -> Vec<NamedContainer> {
-        let is_project = matches!(self.names, ContainerNames::Project(_));
         let named = |tracked: &Tracked| {
             let mut container = tracked.node.clone().ok()??;
-            let scale = self.known.values().filter(|other| other.service == tracked.service);
-            if let Some(service) = &tracked.service
-                && is_project
-                && scale.count() == 1
-            {
-                container.name.clone_from(service);
-            }
+            container.name = self.shown_name(&container.name, tracked).to_owned();
             Some(container)
         };
         self.known.values().filter_map(named).collect()
+    }
+
+    /// Returns every container, stopped ones too, by its name in [`Tracker::containers`].
+    pub fn states(&self) -> BTreeMap<String, Container> {
+        let mut states = BTreeMap::new();
+        for (name, tracked) in &self.known {
+            let state = match tracked.fingerprint.state.as_deref() {
+                Some("paused") => ContainerState::Paused,
+                Some("created" | "exited") => ContainerState::Stopped,
+                _ => ContainerState::Running,
+            };
+            let container = Container { name: name.clone(), state };
+            states.insert(self.shown_name(name, tracked).to_owned(), container);
+        }
+        states
+    }
+
+    fn shown_name<'a>(&self, name: &'a str, tracked: &'a Tracked) -> &'a str {
+        let is_project = matches!(self.names, ContainerNames::Project(_));
+        let scale = self.known.values().filter(|other| other.service == tracked.service).count();
+        tracked.service.as_deref().filter(|_| is_project && scale == 1).unwrap_or(name)
     }
 
     fn scan(&mut self, named: Vec<&ContainerSummary>) {
