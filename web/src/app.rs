@@ -22,7 +22,7 @@ use crate::lab::{Pause, RequestKind};
 use crate::lab_client::LabClient;
 use crate::layout::{Layout, root_classes};
 use crate::live_reload::use_live_reload;
-use crate::locale::t;
+use crate::locale::{self, t};
 use crate::model::{Action, Arrival, Model, PageMode};
 use crate::navigation::{use_address, use_progress};
 use crate::polling::use_polling;
@@ -61,6 +61,7 @@ pub fn App(props: &Props) -> Html {
         World::Page => (&here, &page),
         World::Served => (&there, &server),
     };
+    let aliases = use_aliases(&model.mode);
     use_playback(model, client);
     use_sandbox_clock(model, client);
     use_input_methods();
@@ -72,12 +73,7 @@ pub fn App(props: &Props) -> Html {
     let is_editing = matches!(model.mode, PageMode::Editor { .. });
     let coverage = use_coverage(model.lesson.as_ref().filter(|_| !is_editing));
 
-    let aliases = use_memo(model.mode.clone(), |mode| match mode {
-        PageMode::Doctor(doctor) => doctor.aliases(),
-        PageMode::Copy(copy) => copy.aliases.clone(),
-        PageMode::Learning | PageMode::Editor { .. } | PageMode::Served => Aliases::default(),
-    });
-    let (aliases, intro) = ((*aliases).clone(), props.intro.clone());
+    let intro = props.intro.clone();
     // Both terminals stay mounted, open or closed, so that they keep their contents.
     let terminal = |world: World, model: &Model, client: &LabClient| {
         let is_open = model.panels.is_terminal_open && worlds.shown == world;
@@ -128,6 +124,23 @@ fn use_lab(world: World) -> (UseReducerHandle<Model>, LabClient) {
     let model = use_reducer(|| Model::new(world));
     let client = use_memo((), |_| LabClient::new(world, model.dispatcher()));
     (model, (*client).clone())
+}
+
+/// Hook: the real nodes behind a shown copy. Every text of the page then has their names.
+#[hook]
+fn use_aliases(mode: &PageMode) -> Aliases {
+    // An effect would run too late: the children render their texts before it.
+    let aliases = use_memo(mode.clone(), |mode| {
+        let aliases = match mode {
+            PageMode::Doctor(doctor) => doctor.aliases(),
+            PageMode::Copy(copy) => copy.aliases.clone(),
+            PageMode::Learning | PageMode::Editor { .. } | PageMode::Served => Aliases::default(),
+        };
+        locale::set_node_names(aliases.names());
+        aliases
+    });
+    use_effect_with((), |()| || locale::set_node_names(Default::default()));
+    (*aliases).clone()
 }
 
 /// Hook: on mount, shows the startup notice and requests the engine version and the lesson list.

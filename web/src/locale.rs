@@ -9,11 +9,14 @@
 //! | the title of a lesson | [`plain`] |
 //! | the prose of a lesson | `components::prose` |
 
+use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};
+use std::rc::Rc;
 
 use hashslot_core::lab::BuiltinLesson;
+use hashslot_lab::node_names::NodeNames;
 use hashslot_lab::reading::COURSE_PAGE;
-use hashslot_message::{Locale, Message, Piece, join_sentences};
+use hashslot_message::{Locale, Message, Piece, Template, join_sentences};
 use hashslot_translation::po::PoError;
 use hashslot_translation::{Domain, Language, Translation};
 use js_sys::{Array, Reflect};
@@ -24,6 +27,7 @@ use crate::texts;
 
 thread_local! {
     static TRANSLATION: OnceCell<&'static Translation> = const { OnceCell::new() };
+    static NODE_NAMES: RefCell<Rc<NodeNames>> = RefCell::default();
     static ERRORS: RefCell<Vec<(String, PoError)>> = const { RefCell::new(Vec::new()) };
 }
 
@@ -71,7 +75,48 @@ pub fn translation() -> &'static Translation {
 
 /// The locale of the page.
 pub fn current() -> &'static dyn Locale {
+    &PageLocale
+}
+
+/// The locale of a lab. Its texts call nodes by their ports, wherever the lab runs.
+pub fn of_lab() -> &'static dyn Locale {
     translation()
+}
+
+/// The real names of the nodes, while the page shows the copy of a real cluster.
+pub fn node_names() -> Rc<NodeNames> {
+    NODE_NAMES.with_borrow(Rc::clone)
+}
+
+/// Sets the names that every text of the page uses for nodes.
+pub fn set_node_names(names: NodeNames) {
+    NODE_NAMES.set(Rc::new(names));
+}
+
+/// The name on the card of the node that has `port` in the simulator.
+pub fn node(port: u16) -> String {
+    current().node(port)
+}
+
+/// The page's translation, with the real names of nodes.
+struct PageLocale;
+
+impl Locale for PageLocale {
+    fn translate<'a>(&'a self, template: &'a Template) -> Cow<'a, str> {
+        translation().translate(template)
+    }
+
+    fn node(&self, port: u16) -> String {
+        node_names().name(port).map_or_else(|| translation().node(port), str::to_owned)
+    }
+
+    fn list_separator(&self) -> &str {
+        translation().list_separator()
+    }
+
+    fn has_word_spaces(&self) -> bool {
+        translation().has_word_spaces()
+    }
 }
 
 /// The language of the page.

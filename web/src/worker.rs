@@ -37,7 +37,7 @@ pub fn start() {
         let event: &MessageEvent = event.unchecked_ref();
         HEARD_AT.set(js_sys::Date::now());
         let request = wire::decode(&event.data());
-        post(&FromWorker::Answers(lab.borrow_mut().handle_in(request, locale::current)));
+        post(&FromWorker::Answers(lab.borrow_mut().handle_in(request, locale::of_lab)));
     })
     .forget();
     post(&FromWorker::Ready);

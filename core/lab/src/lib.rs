@@ -26,6 +26,8 @@ mod course;
 mod escaped_reply;
 pub mod hand_in;
 pub mod level;
+#[doc(hidden)]
+pub mod node_names;
 mod opening;
 pub mod paste_link;
 pub mod reading;

@@ -7,7 +7,7 @@ use std::net::TcpListener;
 use std::sync::{Arc, Mutex};
 
 use hashslot::serve::real::{ReplayControl, ReplayServer};
-use hashslot_tests::browser::{Browser, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, Page, Screen, Theme, key};
 use hashslot_watch::{EventKind, History, Item, Output, Phase, PlayedStep, Poll, Verdict};
 use serde_json::json;
 
@@ -112,6 +112,11 @@ async fn a_failover_is_watched_rewound_explained_and_copied() {
     page.wait_for_text("#copy-banner", "Simulated copy").await;
     assert_eq!(count(&page, "#real-status").await, 0);
     inspect(&page, "copy").await;
+    // The recorded replica on port 7005, which has another port in the simulator.
+    let name = format!("{HOSTILE}36b");
+    page.type_into("#terminal-line", &format!("kill {name}{}", key::ENTER)).await;
+    page.find(&format!(".node[data-truth=gone][aria-label*='{name}']")).await;
+    page.wait_for_text("#terminal-log", &format!("kill {name}")).await;
     let stored = "return Object.keys(localStorage).filter((key) => key.endsWith('sandbox'));";
     assert_eq!(page.evaluate(stored).await, json!([]), "the user's own sandbox stays");
     page.click("#back-to-real").await;

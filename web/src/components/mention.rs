@@ -47,7 +47,7 @@ pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&ViewState>) -> P
         return Palette::default();
     };
     let columns = Columns::of(&snapshot(shown), &lesson.front.cluster);
-    let nodes = columns.entries().map(|entry| (entry.port.to_string(), entry.hue));
+    let nodes = columns.entries().map(|entry| (locale::node(entry.port), entry.hue));
     let hue = |slot: Slot| columns.hue(owner_in(&shown.stage.ring, slot)?);
     let keys = keys.iter().map(|(name, slot)| (format!("key {name}"), hue(*slot)));
     Palette(Rc::new(nodes.chain(keys).collect()))

@@ -9,6 +9,7 @@ use hashslot_view::{EventCategory, EventDescription};
 use yew::prelude::*;
 
 use super::stage::duration;
+use crate::components::step::own_step;
 use crate::doctor::Aliases;
 use crate::incident;
 use crate::lab::{RequestKind, ViewState};
@@ -35,7 +36,7 @@ pub struct Props {
 #[component]
 pub fn StatusLine(props: &Props) -> Html {
     let client = use_lab_client();
-    let entry = props.shown.as_deref().and_then(|shown| sentence(shown, &props.aliases));
+    let entry = props.shown.as_deref().and_then(sentence);
     let level = props.shown.as_deref().and_then(|shown| match Activity::of(shown) {
         Activity::Level(level) => Some((shown, level)),
         Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => None,
@@ -46,7 +47,7 @@ pub fn StatusLine(props: &Props) -> Html {
         (Some(error), ..) => ("alarm", error.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(entry)) => ("news", props.aliases.render(&entry).into()),
+        (None, None, None, Some(entry)) => ("news", render(&entry).into()),
         (None, None, None, None) if !props.aliases.is_empty() => {
             ("quiet", t!("This is a simulated copy of your cluster.").into())
         }
@@ -96,7 +97,7 @@ pub fn StatusLine(props: &Props) -> Html {
 }
 
 /// The sentence for the shown event. A redirect is explained rather than quoted.
-fn sentence(shown: &ViewState, aliases: &Aliases) -> Option<Message> {
+fn sentence(shown: &ViewState) -> Option<Message> {
     if let Some(open) = incident::open_in(shown) {
         let since = duration(open.took);
         return Some(message!("{since} since the call. Each command takes one second.", since));
@@ -105,7 +106,7 @@ fn sentence(shown: &ViewState, aliases: &Aliases) -> Option<Message> {
     let sent = shown.scene.messages.last().filter(|last| last.position == entry.position);
     let explained = sent.and_then(|sent| explain_redirect(sent).or_else(|| summary(sent, entry)));
     Some(explained.unwrap_or_else(|| match &entry.category {
-        EventCategory::Step(line) => message!("You: {text}", text = aliases.in_step(line)),
+        EventCategory::Step(line) => own_step(line),
         _ => entry.status_message(),
     }))
 }

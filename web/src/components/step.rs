@@ -2,9 +2,11 @@
 //! nobody takes `kill 7001` for a shell command.
 
 use hashslot_core::sim::step::{Line, Step};
+use hashslot_message::{Message, message};
+use hashslot_view::{EventCategory, EventDescription};
 use yew::prelude::*;
 
-use crate::locale::t;
+use crate::locale::{node_names, render, t};
 
 /// Whether a script line is neither a Redis command nor a use of redis-cli.
 pub fn is_simulated(line: &str) -> bool {
@@ -20,6 +22,19 @@ pub fn is_simulated(line: &str) -> bool {
 /// The value of `data-simulated`. The style sheet shows it, so it is not copied with the line.
 pub fn badge(is_simulated: bool) -> Option<String> {
     is_simulated.then(|| t!("simulator"))
+}
+
+/// The sentence for a step of the user, with the names that the cards show.
+pub fn own_step(line: &str) -> Message {
+    message!("You: {text}", text = node_names().in_step(line))
+}
+
+/// The text of an event. A step has its nodes in plain text, so the locale cannot name them.
+pub fn event_text(event: &EventDescription) -> String {
+    match &event.category {
+        EventCategory::Step(line) if !node_names().is_empty() => render(&own_step(line)),
+        _ => render(event.sentence.message()),
+    }
 }
 
 /// Renders a script line within a sentence.

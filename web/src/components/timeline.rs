@@ -156,12 +156,15 @@ fn abbreviate(step: &str) -> &str {
 /// Renders the time since the last fault, or since the start if there has been none.
 fn clock(shown: &ViewState) -> Html {
     match &shown.since_fault {
-        Some((fault, ago)) => html! {
-            <>
-                <strong>{ "+" }{ format_time(*ago) }</strong>
-                <span>{ " " }{ t!("since {fault}", fault = abbreviate(fault)) }</span>
-            </>
-        },
+        Some((fault, ago)) => {
+            let fault = crate::locale::node_names().in_prose(abbreviate(fault));
+            html! {
+                <>
+                    <strong>{ "+" }{ format_time(*ago) }</strong>
+                    <span>{ " " }{ t!("since {fault}", fault) }</span>
+                </>
+            }
+        }
         None => {
             html! {
                 <>

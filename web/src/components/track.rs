@@ -14,6 +14,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::stage::{BrowserFonts, use_size};
+use crate::components::step::event_text;
 use crate::lab::{Mark, ViewState};
 use crate::locale::{render, t};
 use crate::playback::Control;
@@ -44,7 +45,7 @@ pub fn Track(Props { shown, on_move }: &Props) -> Html {
         None if shown.is_present && event.is_some() => Cursor::End,
         None => Cursor::Time,
     };
-    let text = event.map_or_else(|| t!("The start."), |event| render(event.sentence.message()));
+    let text = event.map_or_else(|| t!("The start."), event_text);
     html! {
         <SeekBar {marks} begin={shown.begins} now={shown.elapsed} end={shown.present} {cursor}
             {text} {on_move} />
@@ -158,11 +159,17 @@ fn marks_of(shown: &ViewState) -> Vec<SeekMark> {
     let mut marks: Vec<&Mark> = shown.marks.iter().chain(&shown.commands).collect();
     marks.retain(|mark| shown.lesson.horizon.is_none_or(|horizon| mark.position < horizon));
     marks.sort_by_key(|mark| mark.position);
+    // The mark of a step has no label to translate, and has its nodes as ports in plain text.
+    let names = crate::locale::node_names();
     let on_bar = |mark: &Mark| SeekMark {
         time: mark.elapsed,
         position: mark.position,
-        label: mark.label_message.as_ref().map_or_else(|| mark.label.clone(), render),
-        text: mark.text_message.as_ref().map_or_else(|| mark.text.clone(), render),
+        label: mark.label_message.as_ref().map_or_else(|| names.in_prose(&mark.label), render),
+        text: match (&mark.label_message, &mark.text_message) {
+            (Some(_), Some(text)) => render(text),
+            (None, Some(text)) => names.in_prose(&text.render(crate::locale::of_lab())),
+            (_, None) => names.in_step(&mark.text),
+        },
         tone: tone(mark.moment),
         is_minor: matches!(
             mark.moment,

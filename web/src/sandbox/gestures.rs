@@ -105,7 +105,12 @@ impl<'a> Nodes<'a> {
 
     fn free_port(self) -> u16 {
         let next = self.0.ports.last().map_or(FIRST_PORT, |last| last.saturating_add(1));
-        self.0.sandbox.as_ref().map_or(next, |sandbox| sandbox.free_port)
+        let first = self.0.sandbox.as_ref().map_or(next, |sandbox| sandbox.free_port);
+
+        // In a copy, a port that is free in the simulator can be the name of a real node.
+        let names = crate::locale::node_names();
+        let is_free = |port: &u16| !names.is_taken(*port) && !self.0.ports.contains(port);
+        (first..u16::MAX).find(is_free).unwrap_or(first)
     }
 
     /// Starts a node. If there is a cluster, the node joins it without slots.

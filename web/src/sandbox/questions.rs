@@ -60,6 +60,10 @@ impl Choice {
     fn verbatim(value: impl ToString) -> Choice {
         Choice { value: value.to_string(), label: value.to_string() }
     }
+
+    fn node(port: u16) -> Choice {
+        Choice { value: port.to_string(), label: crate::locale::node(port) }
+    }
 }
 
 /// A [`Shape`] without its sizes.
@@ -133,7 +137,7 @@ impl Form {
                 default.or(choices.first().map(|first| first.value.clone())).unwrap_or_default();
             field(name, label, FieldKind::Choice(choices), &default)
         };
-        let ports = |ports: Vec<u16>| ports.iter().map(Choice::verbatim).collect::<Vec<_>>();
+        let ports = |ports: Vec<u16>| ports.into_iter().map(Choice::node).collect::<Vec<_>>();
         match self {
             Form::New => {
                 let shape = choice(

@@ -37,7 +37,7 @@ impl MainThreadEndpoint {
         let request: Request = wire::decode(bytes);
         let (lab, connection) = (self.lab.clone(), self.connection.clone());
         Timeout::new(0, move || {
-            let answers = lab.borrow_mut().handle_in(request, crate::locale::current);
+            let answers = lab.borrow_mut().handle_in(request, crate::locale::of_lab);
             if let Some(connection) = connection.upgrade() {
                 answers.into_iter().for_each(|answer| connection.on_response(answer));
             }

@@ -202,7 +202,7 @@ impl Connection {
     fn on_response(&self, response: Response) {
         let pending = self.state.borrow_mut().pending.remove(&response.id);
         if let Some(pending) = pending {
-            (pending.on_answer)(response.localized(crate::locale::current()));
+            (pending.on_answer)(localized(response));
         }
     }
 
@@ -237,3 +237,14 @@ fn server_unreachable() -> ResponseKind {
 
 /// An endpoint's back reference to its connection.
 type WeakConnection = Weak<Connection>;
+
+/// The payload of a response in the page's language, with the names that the cards show.
+fn localized(response: Response) -> ResponseKind {
+    // Many refusals have their nodes in plain text, so the locale cannot name them.
+    match response.localized(crate::locale::of_lab()) {
+        ResponseKind::Refused { hint } => {
+            ResponseKind::Refused { hint: crate::locale::node_names().in_prose(&hint) }
+        }
+        other => other,
+    }
+}

@@ -13,6 +13,5 @@ pub fn rows(node: &RealNode) -> Vec<Row> {
         node.address.map(|address| Row::pair(10, message!("listed at"), verbatim(address)));
     let id: String = node.id.chars().take(SHORT_ID).collect();
     let id = (!id.is_empty()).then(|| Row::pair(12, message!("id"), verbatim(id)));
-    let port = Row::pair(11, message!("port in the copy"), verbatim(node.port));
-    address.into_iter().chain(id).chain([port]).collect()
+    address.into_iter().chain(id).collect()
 }

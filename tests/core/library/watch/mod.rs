@@ -1,5 +1,6 @@
 //! The model of a watched cluster.
 
+mod copy;
 mod fixture;
 mod recorded;
 mod synthetic;

@@ -92,7 +92,8 @@ fn Matrix(props: &MatrixProps) -> Html {
         }
     };
     let size = if ports.len() > ROOMY_MAX { "small" } else { "roomy" };
-    let head = |port: &u16| html! { <th scope="col"><span>{ port }</span></th> };
+    let head =
+        |port: &u16| html! { <th scope="col"><span>{ crate::locale::node(*port) }</span></th> };
     let row = |row: &Beliefs| {
         let cells = ports
             .iter()
@@ -163,7 +164,7 @@ fn Row(props: &RowProps) -> Html {
     html! {
         <tr class={classes!(props.is_gone.then_some("gone"), props.is_pointed.then_some("pointed"))}
             onmouseover={on_over} onfocusin={on_focus} onclick={on_click}>
-            <th scope="row">{ by }</th>
+            <th scope="row">{ crate::locale::node(by) }</th>
             { for props.cells.iter().zip(props.ports.iter()).map(cell) }
         </tr>
     }

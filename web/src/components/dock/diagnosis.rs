@@ -9,7 +9,7 @@ use super::why::event_button;
 use crate::components::format_time;
 use crate::lab::RequestKind;
 use crate::lab_client::LabClient;
-use crate::locale::{current, render, t};
+use crate::locale::{current, node_names, render, t};
 
 /// Renders a diagnosis. `shown` is the trace position of the displayed event.
 pub fn view(diagnosis: &Diagnosis, shown: Option<usize>, client: &LabClient) -> Html {
@@ -91,7 +91,7 @@ fn remedy(remedy: &Remedy, at: SimDuration, client: &LabClient) -> Html {
         client.fetch(RequestKind::Seek { elapsed: at }, drop);
         client.act(RequestKind::Try { lines: lines.clone() });
     };
-    let step = |step: &String| html! { <li><code>{ step }</code></li> };
+    let step = |step: &String| html! { <li><code>{ node_names().in_step(step) }</code></li> };
     html! {
         <div class={classes!("remedy", remedy.loss.as_ref().map(|_| "lossy"))}>
             <p>{ remedy.render(current()) }</p>

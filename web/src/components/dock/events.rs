@@ -11,11 +11,12 @@ use web_sys::{Element, HtmlInputElement, ScrollIntoViewOptions, ScrollLogicalPos
 use yew::prelude::*;
 
 use super::moment;
+use crate::components::step::event_text;
 use crate::components::{format_time, selected_value};
 use crate::lab::{RequestKind, ResponseKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client, use_response};
 use crate::locale;
-use crate::locale::{render, t, tn};
+use crate::locale::{t, tn};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -90,7 +91,7 @@ fn rows_of(found: &EventList, here: Option<usize>, client: &LabClient) -> Html {
                 <button type="button" class="told" onclick={on_click}
                     aria-current={(here == Some(position)).then_some("step")}>
                     <time>{ format_time(entry.elapsed) }</time>
-                    <span>{ render(entry.sentence.message()) }</span>
+                    <span>{ event_text(entry) }</span>
                 </button>
             </li>
         }

@@ -12,9 +12,10 @@ use yew::prelude::*;
 
 use super::diagnosis;
 use crate::components::format_time;
+use crate::components::step::event_text;
 use crate::lab::{Reason, RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
-use crate::locale::{self, markup, render, t, tn};
+use crate::locale::{self, markup, t, tn};
 use crate::model::{Action, Explanation};
 
 #[derive(Properties, PartialEq)]
@@ -110,7 +111,7 @@ fn why_buttons(shown: &ViewState, position: Option<usize>, client: &LabClient) -
             <li>
                 <button type="button" onclick={ask(RequestKind::Diagnose { node })}
                     aria-label={t!("Why is {node} in this state?", node = Arg::Node(node))}>
-                    { node }
+                    { locale::node(node) }
                 </button>
             </li>
         }
@@ -183,7 +184,7 @@ pub(super) fn event_button(
             <time>{ format_time(entry.elapsed) }</time>
             <span>
                 if !lead.is_empty() { <em>{ lead }{ " " }</em> }
-                { render(entry.sentence.message()) }
+                { event_text(entry) }
             </span>
         </button>
     }

@@ -273,7 +273,7 @@ fn keys(writes: &Writes) -> Html {
             let differs = value.is_some_and(|value| value != held);
             html! {
                 <li class={classes!(is_owner.then_some("owner"), differs.then_some("differs"))}>
-                    <b>{ port }</b>{ " " }
+                    <b>{ crate::locale::node(*port) }</b>{ " " }
                     if is_owner { { t!("(owner)") }{ " " } }
                     <code>{ render(held) }</code>
                 </li>

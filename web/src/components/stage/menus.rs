@@ -34,9 +34,6 @@ pub struct Props {
     /// The option of the open prediction that names the node.
     #[prop_or_default]
     pub option: Option<usize>,
-    /// The name of the real node of which the node is a copy.
-    #[prop_or_default]
-    pub real_name: Option<String>,
     pub on_open: Callback<Option<MenuKind>>,
 }
 
@@ -78,10 +75,7 @@ pub fn OpenMenu(props: &Props) -> Html {
         MenuKind::Node(_) => {
             let items;
             (facts, items) = of_node(props, port);
-            match props.real_name.as_ref().filter(|name| **name != port.to_string()) {
-                Some(name) => (t!("{name} ({node} in the copy)", name, node), items),
-                None => (port.to_string(), items),
-            }
+            (crate::locale::node(port), items)
         }
         MenuKind::Machines(_) => (t!("Machine of {node}", node), role_items::places(shown, port)),
         MenuKind::Masters(_) => {

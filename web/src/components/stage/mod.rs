@@ -170,7 +170,7 @@ pub fn StagePanel(props: &Props) -> Html {
         level: level.as_ref(),
         connections: shown.live.map(|live| live.served.clients),
         chosen: chosen.or(speaker),
-        ..Sources::new(&snapshot, staging, layout, &props.aliases, &BrowserFonts)
+        ..Sources::new(&snapshot, staging, layout, crate::locale::current(), &BrowserFonts)
     };
     let picture = Picture::of(&sources);
     let (before, motion) = painted.replace((Some(shown.clone()), props.motion));
@@ -225,7 +225,6 @@ pub fn StagePanel(props: &Props) -> Html {
             if let Some(which) = *open {
                 <OpenMenu {which} shown={shown.clone()} offers={offers.clone()}
                     is_cluster={!lesson.front.cluster.is_standalone}
-                    real_name={props.aliases.node(which.node()).map(|node| node.name.clone())}
                     option={question.and_then(|_| shown.lesson.option_naming(which.node()))}
                     on_open={Callback::from(move |which| open.set(which))} />
             }

@@ -110,7 +110,7 @@ impl Drag {
             Some(machine) => {
                 t!("{node} to machine {machine}", node = Arg::Node(self.node), machine)
             }
-            None => self.node.to_string(),
+            None => crate::locale::node(self.node),
         };
         let (font, size) = (layout.metrics.font + 2.0, layout.size);
         let centre = self.at.plus(0.0, -24.0);

@@ -5,6 +5,7 @@ use hashslot_core::view::typing::{verb, verb_words, with_prefix};
 
 use super::sender::Sender;
 use super::vocabulary::Vocabulary;
+use crate::locale;
 
 /// Splits a line into words. A node's id, `<id 7000>`, is one word.
 pub fn words_of(mut line: &str) -> Vec<&str> {
@@ -31,15 +32,22 @@ fn matches(sender: &Sender, typed: &str, vocabulary: &Vocabulary) -> Vec<String>
     let words = words_of(before);
     let mut all = match (is_world, &words[..]) {
         (true, [] | ["help", ..]) => verbs(),
-        (true, [name, ..]) => {
-            verb(name).map_or_else(Vec::new, |verb| verb_words(verb, &vocabulary.ports))
-        }
+        (true, [name, ..]) => operands(name, vocabulary),
         (false, ["help", words @ ..] | words) => vocabulary.after(words, begun),
     };
     if words.is_empty() && !begun.is_empty() {
         all.extend(["clear", "exit", "help"].map(str::to_owned));
     }
     with_prefix(&all, begun).cloned().collect()
+}
+
+/// The keywords and the nodes that can follow the verb `name`.
+fn operands(name: &str, vocabulary: &Vocabulary) -> Vec<String> {
+    let Some(verb) = verb(name) else { return Vec::new() };
+    let mut words = verb_words(verb, &[]);
+    words.extend(vocabulary.ports.iter().map(|&port| locale::node(port)));
+    words.sort();
+    words
 }
 
 /// The words to tap, and the text to which one of them is appended.

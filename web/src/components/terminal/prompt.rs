@@ -11,7 +11,7 @@ use web_sys::{ClipboardEvent, Element, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::completion::with_id;
-use super::screen::{InputError, Screen, ScreenAction, syntax_error};
+use super::screen::{InputError, Screen, ScreenAction, script_line};
 use super::sender::{self, Sender};
 use super::vocabulary::Vocabulary;
 use super::word_bar::WordBar;
@@ -226,11 +226,13 @@ fn enter(
                 return screen.dispatch(ScreenAction::Continue(prompt, start));
             }
             let line = answer.unwrap_or_else(|| screen.sender.line(typed));
-            if let Some(mistake) = syntax_error(&line) {
-                return screen.dispatch(ScreenAction::Invalid(prompt, mistake));
+            match script_line(&line) {
+                Ok(line) => {
+                    screen.dispatch(ScreenAction::Enter(prompt));
+                    send(screen, line, client);
+                }
+                Err(mistake) => screen.dispatch(ScreenAction::Invalid(prompt, mistake)),
             }
-            screen.dispatch(ScreenAction::Enter(prompt));
-            send(screen, line, client);
         }
     }
 }

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::sender::Sender;
 use crate::components::selected_value;
 use crate::lab::ViewState;
-use crate::locale::t;
+use crate::locale::{node_names, t};
 
 /// The sender of a task's command. `port` stands in until the learner chooses a node.
 pub fn of(form: &CommandForm, port: u16) -> Sender {
@@ -27,13 +27,19 @@ pub fn named_by(task: &Task) -> Option<u16> {
     }
 }
 
+/// The label of the plain client of a node.
+fn plain_client(port: u16) -> String {
+    match node_names().name(port) {
+        Some(name) => format!("{name}>"),
+        None => format!("redis-cli -p {port}"),
+    }
+}
+
 /// Renders the list of all clients.
 pub fn list(shown: &ViewState, current: &Sender, on_choose: &Callback<Sender>) -> Html {
     let mut all = vec![(Sender::Follow, "redis-cli -c".to_owned())];
     all.push((Sender::World, t!("$ the world")));
-    let plain =
-        shown.ports.iter().map(|&port| (Sender::Node(port), format!("redis-cli -p {port}")));
-    all.extend(plain);
+    all.extend(shown.ports.iter().map(|&port| (Sender::Node(port), plain_client(port))));
     for client in &shown.client_actors {
         if let Actor::Named(name) = client {
             all.push((Sender::Named(name.clone()), t!("client {name}", name)));

@@ -16,7 +16,7 @@ use super::sender::{Sender, help};
 use super::vocabulary::Vocabulary;
 use crate::components::step::is_simulated;
 use crate::lab::{ResponseKind, ViewState};
-use crate::locale::t;
+use crate::locale::{node_names, render, t};
 
 /// The maximum number of scrollback lines.
 const LINES_MAX: usize = 1_000;
@@ -61,6 +61,8 @@ pub struct Screen {
     draft: AttrValue,
     /// The time of the last step of a sandbox that the scrollback has.
     last_step: Option<SimDuration>,
+    /// The last script line. It decides whether a number in the output can be a node.
+    last_line: String,
     count: usize,
     history: History,
     completion: Option<Completion>,
@@ -157,7 +159,7 @@ impl Reducible for Screen {
                 screen.enter(prompt);
                 screen.is_waiting = true;
             }
-            ScreenAction::Echo(line) => screen.echo(&line),
+            ScreenAction::Echo(line) => screen.echo_step(&line),
             ScreenAction::Help(prompt, name) => {
                 screen.enter(prompt);
                 help(&name).into_iter().for_each(|line| screen.push(None, line));
@@ -172,7 +174,7 @@ impl Reducible for Screen {
             }
             ScreenAction::Print(lines) => {
                 let shown = lines.len().saturating_sub(LINES_MAX);
-                lines.into_iter().skip(shown).for_each(|line| screen.push(None, line));
+                screen.print(&lines[shown..]);
             }
             ScreenAction::Response(answer) => screen.on_response(answer),
             ScreenAction::Follow(log) => screen.follow(&log),
@@ -188,7 +190,7 @@ impl Reducible for Screen {
 impl Screen {
     fn push(&mut self, prompt: Option<String>, text: impl Into<AttrValue>) {
         let text: AttrValue = text.into();
-        let is_simulated = prompt.as_deref() == Some("$") && is_simulated(&format!("$ {text}"));
+        let is_simulated = prompt.as_deref() == Some("$") && is_for_simulator(&format!("$ {text}"));
         self.rows.push(Row { number: self.count, prompt, text, is_simulated });
         self.count += 1;
         if self.rows.len() > LINES_MAX {
@@ -202,6 +204,22 @@ impl Screen {
         self.push(None, t!("(hint) {note}", note));
     }
 
+    /// Prints output of the lab, with the names and addresses that the cards show.
+    fn print(&mut self, printed: &[String]) {
+        if printed.is_empty() {
+            return;
+        }
+        // An address can span two lines, and so can one entry.
+        let output = node_names().in_output(&self.last_line, &printed.join("\n"));
+        output.split('\n').for_each(|line| self.push(None, line.to_owned()));
+    }
+
+    /// Prints a script line that the user has not typed, as they would type it.
+    fn echo_step(&mut self, line: &str) {
+        line.clone_into(&mut self.last_line);
+        self.echo(&node_names().in_step(line));
+    }
+
     fn echo(&mut self, line: &str) {
         let (prompt, rest) = line.split_once(' ').unwrap_or((line, ""));
         self.push(Some(prompt.to_owned()), rest.to_owned());
@@ -213,12 +231,13 @@ impl Screen {
             self.rows.clear();
         }
         for entry in &log[known.map_or(0, |last| last + 1)..] {
-            self.echo(&entry.step);
-            let command = entry.real_command.iter().map(|command| format!("# {command}"));
+            self.echo_step(&entry.step);
+            // Such a command has the simulator's port, which can be that of another real node.
+            let command = entry.real_command.as_ref().filter(|_| node_names().is_empty());
+            let command = command.map(|command| format!("# {command}"));
             let gap = (entry.omitted > 0).then(|| "\u{2026}".to_owned());
-            for line in command.chain(gap).chain(entry.printed.iter().cloned()) {
-                self.push(None, line);
-            }
+            command.into_iter().chain(gap).for_each(|line| self.push(None, line));
+            self.print(&entry.printed);
         }
         self.last_step = log.last().map(|entry| entry.elapsed);
     }
@@ -229,11 +248,12 @@ impl Screen {
         let step = self.sender.line(&line);
         match hashslot_sim::prompt::split(&line).filter(|(sender, _)| *sender != "$") {
             // After the prompt of a server, a step would pass for a Redis command.
-            _ if is_simulated(&step) => self.echo(&step),
+            _ if is_for_simulator(&step) => self.echo(&step),
             // The line's own prompt says who sends it.
             Some((sender, command)) => self.push(Some(sender.to_owned()), command.to_owned()),
             None => self.push(Some(prompt), line),
         }
+        self.last_line = node_names().resolve(&step).unwrap_or(step);
         self.continued.clear();
         self.mistake = None;
     }
@@ -261,9 +281,7 @@ impl Screen {
         match answer {
             ResponseKind::Did { printed, shown, .. } => {
                 self.last_step = last_step(&shown);
-                // One output entry may span several lines.
-                let lines = printed.iter().flat_map(|text| text.split('\n'));
-                lines.for_each(|line| self.push(None, line.to_owned()));
+                self.print(&printed);
                 if printed.last().is_some_and(|line| line.starts_with("Could not connect")) {
                     let note =
                         t!("This node does not answer. Choose another one in the list above, or \
@@ -288,8 +306,21 @@ pub fn last_step(shown: &ViewState) -> Option<SimDuration> {
     Some(shown.sandbox.as_ref()?.log.last()?.elapsed)
 }
 
+/// Whether a line with the cards' names is neither a Redis command nor a use of redis-cli.
+fn is_for_simulator(named: &str) -> bool {
+    node_names().resolve(named).is_ok_and(|line| is_simulated(&line))
+}
+
+/// Turns a line with the cards' names into the one that the lab takes.
+pub fn script_line(named: &str) -> Result<String, InputError> {
+    let line = node_names()
+        .resolve(named)
+        .map_err(|error| InputError { message: render(&error), place: None })?;
+    syntax_error(&line).map_or(Ok(line), Err)
+}
+
 /// Parses a script line and returns its syntax error, if any.
-pub fn syntax_error(line: &str) -> Option<InputError> {
+fn syntax_error(line: &str) -> Option<InputError> {
     let error = match shell_line::command_of(line) {
         Some(_) => Line::call_of_redis_cli(line)?,
         None => Line::parse(line).err()?,

@@ -80,15 +80,16 @@ impl Sender {
             None => format!("127.0.0.1:{port}>"),
         };
         match self {
-            Sender::Follow => at(shown.cli_at),
-            Sender::Node(port) => at(*port),
+            Sender::Follow => locale::node_names().in_reply(&at(shown.cli_at)),
+            Sender::Node(port) => locale::node_names().in_reply(&at(*port)),
             Sender::All => format!("{}>", t!("all servers")),
             Sender::Named(name) => format!("{name}>"),
             Sender::World => "$".to_owned(),
         }
     }
 
-    /// Converts typed text to a script line by adding the prompt, unless it already has one.
+    /// Converts typed text to a script line by adding the prompt, unless it already has one. Its
+    /// nodes have the names that the cards show.
     pub fn line(&self, typed: &str) -> String {
         let typed = typed.trim();
         match self {
@@ -98,7 +99,7 @@ impl Sender {
             _ if is_only_a_verb(typed) => format!("$ {typed}"),
             Sender::Follow => format!("> {typed}"),
             Sender::All => format!("all> {typed}"),
-            Sender::Node(port) => format!("{port}> {typed}"),
+            Sender::Node(port) => format!("{}> {typed}", locale::node(*port)),
             Sender::Named(name) => format!("{name}> {typed}"),
             Sender::World => format!("$ {typed}"),
         }

@@ -10,6 +10,7 @@ use hashslot_lesson::format::{CommandForm, Gesture, Move, Recipient};
 
 use super::sender::{is_keyword, parts};
 use crate::lab::ViewState;
+use crate::locale;
 use crate::sandbox::gestures::Nodes;
 
 /// The words that are offered before all others, in this order.
@@ -42,6 +43,16 @@ fn question(shown: &ViewState) -> Option<CommandForm> {
     Some(CommandForm { to: Recipient::Chosen, words })
 }
 
+/// The host and port by which the user addresses a node: in a copy, those of the real node.
+fn typed_address(shown: &ViewState, node: u16) -> (String, u16) {
+    let simulated = Nodes(shown).address(node);
+    let names = locale::node_names();
+    match names.address(node) {
+        Some((host, port)) => (host.to_owned(), port),
+        None => (simulated.ip().to_string(), simulated.port()),
+    }
+}
+
 impl Vocabulary {
     pub fn of(shown: &ViewState, commands: &[CommandForm]) -> Vocabulary {
         let stores = || shown.scene.nodes.iter().map(|node| &node.keys);
@@ -54,14 +65,14 @@ impl Vocabulary {
             slots.extend(chips().map(|key| key.slot.number()));
         }
         let keys: BTreeSet<&String> = chips().map(|key| &key.name).collect();
-        let addresses = || shown.ports.iter().map(|&port| Nodes(shown).address(port));
+        let addresses = || shown.ports.iter().map(|&port| typed_address(shown, port));
         Vocabulary {
             ports: shown.ports.clone(),
             keys: keys.into_iter().cloned().collect(),
             slots: slots.into_iter().collect(),
             commands: commands.iter().cloned().chain(question(shown)).collect(),
-            hosts: addresses().map(|address| address.ip().to_string()).collect(),
-            client_ports: addresses().map(|address| address.port()).collect(),
+            hosts: addresses().map(|(host, _)| host).collect(),
+            client_ports: addresses().map(|(_, port)| port).collect(),
         }
     }
 
@@ -152,7 +163,9 @@ impl Vocabulary {
         match name {
             "key" => self.keys.clone(),
             "slot" => texts(&self.slots),
-            "node-id" => self.ports.iter().map(|port| format!("<id {port}>")).collect(),
+            "node-id" => {
+                self.ports.iter().map(|&port| format!("<id {}>", locale::node(port))).collect()
+            }
             "host" | "ip" => texts(&self.hosts),
             "port" => texts(&self.client_ports),
             "parameter" => texts(Config::names()),
