@@ -24,6 +24,8 @@ pub mod progress;
 pub mod real;
 pub mod serve;
 pub mod shape;
+#[doc(hidden)]
+pub mod signals;
 pub mod terminal;
 pub mod tls;
 mod web_assets;

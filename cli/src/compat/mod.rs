@@ -1,10 +1,14 @@
-//! Deprecated names of earlier releases. Nothing in hashslot uses them.
+//! The names and interfaces of earlier releases. The program does not use them.
 
 #![allow(deprecated)]
 
 #[cfg(unix)]
 pub(crate) mod existing;
+#[cfg(unix)]
+pub(crate) mod interrupt;
 mod methods;
+#[cfg(unix)]
+pub(crate) mod nodes;
 mod paths;
 pub(crate) mod voters;
 

@@ -43,6 +43,16 @@ pub enum LiveErrorKind {
     Other,
 }
 
+impl LiveErrorKind {
+    /// Returns the kind of an error reply of Redis, which begins with its code.
+    pub(crate) fn of_reply(error: &str) -> LiveErrorKind {
+        match error.split(' ').next() {
+            Some("NOAUTH" | "WRONGPASS" | "NOPERM" | "DENIED") => LiveErrorKind::Denied,
+            _ => LiveErrorKind::Server,
+        }
+    }
+}
+
 /// Defines a constructor for each kind.
 macro_rules! constructors {
     ($($name:ident => $kind:ident),+ $(,)?) => {$(
@@ -91,7 +101,7 @@ impl fmt::Display for LiveError {
 
 impl std::error::Error for LiveError {}
 
-/// Returns a [`LiveError`] of a kind, with a formatted message: `bail!(Refused, "{node} is paused")`.
+/// Returns a [`LiveError`] of a kind, with a formatted message: `bail!(Refused, "{why}")`.
 macro_rules! bail {
     ($kind:ident, $($message:tt)+) => {
         return Err($crate::real::error::LiveError::of(

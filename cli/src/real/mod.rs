@@ -6,17 +6,31 @@
 //! script's terms: addresses such as `127.0.0.1:7000`, and the node IDs that the simulator would
 //! have generated. The clients are the simulator's own state machines, on real sockets.
 //!
-//! The modules follow the way of a step:
+//! The modules are layers. Each imports only those before it, and names the layer in its imports:
 //!
-//! - `plan` decides before anything starts whether each step can and may run on the target.
-//! - `steps` has the one executor, [`Cluster`]. On an existing cluster it checks each step again,
-//!   writes it to a journal, and undoes it at the end.
-//! - `target` has the backends behind [`Nodes`]: [`Processes`], containers in [`docker`], and an
-//!   existing cluster. [`clean()`] removes what interrupted runs have left.
-//! - `observe` reads the nodes: [`Connection`], [`Topology`], [`LogLine`]. [`NameMap`] translates
-//!   addresses, IDs and keys.
-//! - `poll` reads all nodes again and again, for the page.
-//! - [`diff`] compares the run with the simulator.
+//! 1. `error` has [`LiveError`] with its kinds, and [`stop`] the cancellation.
+//! 2. `observe` reads nodes: [`Connection`], [`Topology`], [`LogLine`]. [`NameMap`] translates
+//!    addresses, IDs and keys.
+//! 3. `backend` runs nodes and injects faults: as [`Processes`], in [`docker`] containers, or on a
+//!    user's cluster. Each backend has only the abilities that `backend/abilities.rs` lists for it.
+//! 4. `poll` reads all nodes again and again, for the page.
+//! 5. `plan` decides before anything starts whether each step can and may run on the target.
+//! 6. `steps` has the one executor, [`Cluster`]. On a user's cluster it checks each step again,
+//!    writes it to a journal, and undoes it at the end.
+//! 7. [`diff`] compares the run with the simulator.
+//!
+//! # Adding a fault
+//!
+//! The simulator defines the [`Step`]. In the adapter:
+//!
+//! 1. Add a method to an ability in `backend/abilities.rs`, or add an ability. Implement it in the
+//!    `faults.rs` of each backend that has the ability.
+//! 2. Call it from the `match` in `steps/execute.rs`.
+//! 3. In `plan/support.rs`, say what the step needs, so that the other backends refuse it early.
+//!
+//! A user's cluster refuses the step until the allow-list in `plan/effect.rs` gives it an effect.
+//! `plan/access.rs` then decides by that effect whether a guest may have it, or only a lent cluster.
+//! Whatever it changes there needs a record in the journal, and a way back in `steps/undo`.
 //!
 //! [`Step`]: hashslot_core::sim::step::Step
 
@@ -31,7 +45,7 @@ pub(crate) mod steps;
 pub mod stop;
 
 pub use backend::{
-    CapturedCluster, CapturedNode, CleanupPolicy, Fault, NODES_CONF, NodeRegistry, Nodes, Options,
+    CapturedCluster, CapturedNode, CleanupPolicy, Fault, NODES_CONF, NodeRegistry, Options,
     Persistence, ProcessState, Processes, ServerBinary, Target, TargetKind, docker,
 };
 pub use error::{LiveError, LiveErrorKind, LiveResult};
@@ -59,3 +73,4 @@ pub use {
 
 #[doc(hidden)]
 pub use crate::compat::existing::ExistingCluster;
+pub use crate::compat::nodes::Nodes;

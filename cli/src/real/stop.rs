@@ -1,18 +1,26 @@
-//! The process-wide cancellation flag, set on Ctrl-C.
+//! The cancellation of this process's runs on real clusters.
 //!
-//! Every wait on a real cluster polls this flag and returns early, so that the nodes can be shut
-//! down cleanly.
+//! Every wait on a real cluster polls the token and returns early, so that the nodes can be shut
+//! down, or the changes undone. Undoing does not poll it.
 
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::LazyLock;
 
-static REQUESTED: AtomicBool = AtomicBool::new(false);
+use crate::signals::Token;
+
+static TOKEN: LazyLock<Token> = LazyLock::new(Token::default);
+
+/// Returns the token, for [`crate::signals::cancel_on`].
+#[doc(hidden)]
+pub fn token() -> &'static Token {
+    &TOKEN
+}
 
 /// Requests cancellation: all current and future waits return early.
 pub fn stop() {
-    REQUESTED.store(true, Ordering::Relaxed);
+    TOKEN.cancel();
 }
 
 /// Whether cancellation has been requested.
 pub fn is_requested() -> bool {
-    REQUESTED.load(Ordering::Relaxed)
+    TOKEN.is_cancelled()
 }

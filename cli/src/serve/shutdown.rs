@@ -6,14 +6,19 @@ use std::io;
 use std::time::Duration;
 
 use crate::failure::Failure;
+use crate::signals::{self, SecondCtrlC, Signal, Token};
 
-/// Runs `work` until it completes or a shutdown signal arrives.
+/// Runs `work` until it completes or a shutdown signal arrives. The handlers are installed before
+/// the work begins.
 pub fn run_until_signal(work: impl Future<Output = io::Result<()>>) -> Result<(), Failure> {
+    let shutdown = Token::default();
+    let signals = [Signal::Interrupt, Signal::Terminate];
+    signals::cancel_on(&signals, &shutdown, SecondCtrlC::IsIgnored).map_err(failed)?;
+
     block_on(async {
-        // Poll the signal branch first, so that the handlers are installed before the work begins.
         tokio::select! {
             biased;
-            ended = told() => ended,
+            () = shutdown.cancelled() => Ok(()),
             ended = work => ended,
         }
     })?
@@ -47,19 +52,4 @@ pub fn orphaned() -> impl Future<Output = ()> {
 
 fn failed(error: io::Error) -> Failure {
     Failure::new(format!("the server stopped: {error}"))
-}
-
-#[cfg(unix)]
-async fn told() -> io::Result<()> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let mut terminate = signal(SignalKind::terminate())?;
-    tokio::select! {
-        pressed = tokio::signal::ctrl_c() => pressed,
-        _ = terminate.recv() => Ok(()),
-    }
-}
-
-#[cfg(not(unix))]
-async fn told() -> io::Result<()> {
-    tokio::signal::ctrl_c().await
 }

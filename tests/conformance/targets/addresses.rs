@@ -42,7 +42,7 @@ fn a_container_moves_with_its_files_and_its_cuts() {
     let Some(mut cluster) = start_at_addresses(Reach::Bridge) else { return };
     assert_nodes_move(&mut cluster);
     let refused = printed(&mut cluster, "$ close 7001");
-    assert!(refused.contains("the ports of a container stay open"), "{refused}");
+    assert!(refused.contains("cannot change a node's ports"), "{refused}");
     if !can_partition() {
         return;
     }

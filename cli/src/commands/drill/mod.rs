@@ -11,7 +11,6 @@ mod program;
 mod report;
 mod saved;
 mod screen;
-mod signals;
 mod situations;
 mod traffic;
 mod trial;
@@ -24,12 +23,12 @@ use std::path::PathBuf;
 use clap::{Args, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::plural::counted;
+use hashslot::signals::{self, SecondCtrlC, Signal, Token};
 use hashslot::{errln, output, parallel, profile, progress};
 use hashslot_core::{SimDuration, Version};
 
 use orphans::Orphans;
 use report::{Outcome, Report, Verdict};
-use signals::Cancel;
 use situations::{SITUATIONS, Situation};
 use trial::Trial;
 
@@ -141,7 +140,9 @@ fn run_all(args: &DrillArgs, situations: &[&'static Situation]) -> Result<Vec<Ou
     if let Some(folder) = &args.out {
         saved::prepare(folder, situations)?;
     }
-    let cancel = Cancel::on_signal()?;
+    // Each trial must stop its program before hashslot exits.
+    let cancel = Token::default();
+    signals::cancel_on(&Signal::ALL, &cancel, SecondCtrlC::IsIgnored)?;
     let _orphans = Orphans::adopt();
     let total = situations.len();
     let show_progress = |done: usize| {
@@ -171,7 +172,7 @@ fn run_all(args: &DrillArgs, situations: &[&'static Situation]) -> Result<Vec<Ou
         parallel::each(situations, args.jobs(), work, |result| match result.and_then(&mut take) {
             Ok(false) => ControlFlow::Continue(()),
             last => {
-                cancel.request();
+                cancel.cancel();
                 ControlFlow::Break(last)
             }
         });

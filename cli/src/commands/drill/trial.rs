@@ -4,6 +4,7 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use hashslot::failure::Failure;
+use hashslot::signals::Token;
 use hashslot_core::base::SlotSet;
 use hashslot_core::{Condition, Port, SimDuration, Slot, Time};
 use hashslot_sim::requests::mistakes::TIMEOUT_MAX;
@@ -13,7 +14,6 @@ use super::cluster::Cluster;
 use super::problem::Problem;
 use super::program::Program;
 use super::report::{Outcome, Timeline};
-use super::signals::Cancel;
 use super::situations::Situation;
 use super::traffic::Traffic;
 use super::{DrillArgs, saved};
@@ -52,7 +52,7 @@ pub struct Shard {
 
 pub struct Trial<'a> {
     args: &'a DrillArgs,
-    cancel: &'a Cancel,
+    cancel: &'a Token,
     program: Program,
     pub cluster: Cluster,
     pub traffic: Traffic,
@@ -63,9 +63,9 @@ impl Trial<'_> {
     pub fn run(
         situation: &'static Situation,
         args: &DrillArgs,
-        cancel: &Cancel,
+        cancel: &Token,
     ) -> Result<Outcome, Failure> {
-        cancel.check()?;
+        check_cancelled(cancel)?;
         let cluster = Cluster::start(args.profile, args.first_port)?;
         let program = Program::start(&args.command, cluster.seed)?;
         let (traffic, timeline) = Default::default();
@@ -163,7 +163,7 @@ impl Trial<'_> {
     ) -> Result<bool, Halt> {
         let mut deadline = None;
         loop {
-            self.cancel.check()?;
+            check_cancelled(self.cancel)?;
             let exit = self.program.exit_status();
             self.cluster.refresh()?;
             self.traffic.update(self.cluster.session.branch().script());
@@ -251,4 +251,8 @@ pub fn disturbed() -> Halt {
         "the cluster did not reach the state that the drill needs: check that the program changes \
          no roles, slots or settings",
     ))
+}
+
+fn check_cancelled(cancel: &Token) -> Result<(), Failure> {
+    if cancel.is_cancelled() { Err(Failure::Interrupted) } else { Ok(()) }
 }

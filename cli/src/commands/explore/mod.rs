@@ -5,14 +5,13 @@ mod shard;
 
 use std::ops::ControlFlow;
 use std::path::PathBuf;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Parser, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::profile;
+use hashslot::signals::{self, SecondCtrlC, Signal, Token};
 use hashslot_core::analysis::{ClusterSpec, LessonText, Property, Search, SearchStrategy};
 use hashslot_core::base::SimDuration;
 use hashslot_core::node::{BrokenRule, Version};
@@ -119,13 +118,14 @@ pub fn run(args: &ExploreArgs) -> Result<(), Failure> {
         return report.print_new(&best_of(&args.merge)?);
     }
     let mut search = args.search().map_err(Failure::usage)?;
-    let (begun, is_interrupted) = (Instant::now(), install_ctrl_c_handler()?);
+    let interrupt = Token::default();
+    signals::cancel_on(&[Signal::Interrupt], &interrupt, SecondCtrlC::Exits)?;
+    let begun = Instant::now();
     let within = Duration::from_micros(args.within.micros());
     let mut played = 0;
     run_with(&mut search, |search| {
         report.print_new(search.settled())?;
-        let is_over = is_interrupted.load(Ordering::Relaxed)
-            || args.runs.is_none() && begun.elapsed() >= within;
+        let is_over = interrupt.is_cancelled() || args.runs.is_none() && begun.elapsed() >= within;
         // A run that is being shrunk is already a result, so stop only between seeds.
         let was_seed = std::mem::replace(&mut played, search.seeds_played()) < played;
         Ok(if is_over && was_seed { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
@@ -161,20 +161,4 @@ impl ExploreArgs {
         let seeds = self.shard.seeds(self.seed, self.runs.unwrap_or(u64::MAX));
         Search::new(terrain, tactic, seeds, if named.is_empty() { usual } else { &named })
     }
-}
-
-/// Installs a Ctrl-C handler and returns the flag it sets. A second Ctrl-C exits the process
-/// immediately.
-fn install_ctrl_c_handler() -> Result<Arc<AtomicBool>, Failure> {
-    let is_pressed = Arc::new(AtomicBool::new(false));
-    let heard = is_pressed.clone();
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
-    std::thread::spawn(move || {
-        while runtime.block_on(tokio::signal::ctrl_c()).is_ok() {
-            if heard.swap(true, Ordering::Relaxed) {
-                std::process::exit(hashslot::failure::INTERRUPTED.into());
-            }
-        }
-    });
-    Ok(is_pressed)
 }

@@ -5,10 +5,10 @@ mod args;
 mod captions;
 mod cleanup;
 mod dry_run;
+mod interruption;
 mod output;
 mod page;
 mod play;
-mod signals;
 mod target;
 mod transcript;
 
@@ -63,11 +63,11 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
         return dry_run::list(&lessons, &on, args);
     }
     let mut output = Output::open(args.format(), args.output.as_deref())?;
-    signals::stop_gracefully(&on)?;
+    interruption::stop_gracefully(&on)?;
     let mut outcomes = Vec::new();
     for named in &lessons {
         let report = play::replay(named, &on, args, socket.as_mut())
-            .map_err(|failure| signals::explain(failure, &on))?;
+            .map_err(|failure| interruption::explain(failure, &on))?;
         outcomes.push(report.outcome);
         let is_refused = report.seeds == 0;
         if args.output.is_some() || args.format() != ReportFormat::Text {

@@ -1,12 +1,16 @@
-//! The backends on which real nodes can run.
+//! The backends on which real nodes run: child processes ([`process`]), our own containers
+//! ([`docker`]), a user's lent containers ([`docker::named`]), and a guest ([`existing`]).
+//!
+//! [`abilities`] has their common interface, and says which backend can do what.
 
+pub(crate) mod abilities;
 pub(crate) mod address_table;
 pub(crate) mod bus_protection;
 pub(crate) mod clean;
 pub mod docker;
 pub(crate) mod existing;
 pub(crate) mod faults;
-pub(crate) mod nodes;
+pub(crate) mod options;
 pub(crate) mod owner;
 pub(crate) mod process;
 pub(crate) mod redis_cli;
@@ -18,9 +22,10 @@ use std::fmt;
 use std::str::FromStr;
 
 use crate::real::error::LiveError;
+pub use abilities::Backend;
 use docker::{Containers, Docker};
 pub use existing::{Access, CapturedCluster, CapturedNode, ExistingTarget, Fault, Location};
-pub use nodes::{CleanupPolicy, NODES_CONF, Nodes, Options, Persistence};
+pub use options::{CleanupPolicy, NODES_CONF, Options, Persistence};
 pub use process::Processes;
 pub use registry::{NodeRegistry, ProcessState};
 pub use server_binary::ServerBinary;
@@ -71,12 +76,12 @@ impl FromStr for TargetKind {
 
 impl Target {
     /// Starts `count` empty, unconnected nodes on consecutive ports from `first_port`.
-    pub fn start(
+    pub(crate) fn launch(
         &self,
         first_port: u16,
         count: u16,
         options: Options,
-    ) -> Result<Box<dyn Nodes>, LiveError> {
+    ) -> Result<Box<dyn Backend>, LiveError> {
         Ok(match self {
             Target::Processes(program) => {
                 Box::new(Processes::start(program, first_port, count, options)?)

@@ -6,7 +6,7 @@ use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::{BUS_OFFSET, Port};
 
 use super::bus_protection;
-use super::nodes::{Options, Persistence};
+use super::options::{Options, Persistence};
 
 const NODE_TIMEOUT: &str = "cluster-node-timeout";
 pub const PING_PERIOD: &str = "repl-ping-replica-period";

@@ -53,7 +53,7 @@ impl<'a> Watched<'a> {
             ports.iter().flat_map(|&port| cluster.admin_addr(port)).collect();
         let door = |&port: &Port| {
             // Another node may have taken the address of one that is down.
-            let last = || cluster.door(port).filter(|addr| !running.contains(addr));
+            let last = || cluster.dial_addr(port).filter(|addr| !running.contains(addr));
             let addr = cluster.admin_addr(port).or_else(last)?;
             let name = self.containers.get(&port).cloned().unwrap_or_else(|| port.to_string());
             Some(Door { addr, name: Some(name), alias: Some(port.number()) })

@@ -13,7 +13,7 @@ use hashslot_core::store::Reply;
 use serde::{Deserialize, Serialize};
 use tokio_rustls::rustls::ClientConfig;
 
-use crate::real::error::LiveError;
+use crate::real::error::{LiveError, LiveErrorKind};
 use crate::real::observe::{Address, Connection, Login};
 use crate::tls;
 
@@ -134,7 +134,11 @@ pub fn no_reply(node: &dyn Display, error: &io::Error, is_tls: bool) -> LiveErro
         true => "if it wants your certificate, add --cert and --key",
         false => "if it wants TLS, add --tls",
     };
-    LiveError::unreachable(format!("{node} does not answer: {error}; {advice}"))
+    let kind = match error.kind() {
+        ErrorKind::WouldBlock | ErrorKind::TimedOut => LiveErrorKind::Timeout,
+        _ => LiveErrorKind::Unreachable,
+    };
+    LiveError::of(kind, format!("{node} does not answer: {error}; {advice}"))
 }
 
 /// Sends AUTH if `login` is given. `to` names the node in error messages.
@@ -155,7 +159,7 @@ pub fn log_in(
 /// Converts a node's error reply into an error with a remedy. The reply contains no secrets.
 pub(crate) fn refused(at: &dyn Display, error: &str) -> LiveError {
     let code = error.split(' ').next().unwrap_or_default();
-    LiveError::denied(match code {
+    let message = match code {
         "WRONGPASS" => format!(
             "{at} does not accept this password: check HASHSLOT_USER and HASHSLOT_PASSWORD, or the \
              file of --password-file"
@@ -170,7 +174,8 @@ pub(crate) fn refused(at: &dyn Display, error: &str) -> LiveError {
             format!("{at} has no password: leave HASHSLOT_PASSWORD and --password-file out")
         }
         _ => format!("{at} answers: {error}; use a user with more permissions"),
-    })
+    };
+    LiveError::of(LiveErrorKind::of_reply(error), message)
 }
 
 pub(crate) fn tls_error(address: &dyn Display, error: &io::Error) -> LiveError {

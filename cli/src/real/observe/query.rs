@@ -12,7 +12,7 @@ use hashslot_core::sim::step::Port;
 use hashslot_core::sim::{Level, Trace, World};
 use hashslot_core::store::Reply;
 
-use crate::real::error::LiveError;
+use crate::real::error::{LiveError, LiveErrorKind};
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -36,7 +36,8 @@ pub trait NodeQuery: Sized {
         match self.call(node, db, args)? {
             Reply::Error(error) => {
                 let name = String::from_utf8_lossy(&args[0]);
-                Err(LiveError::server(format!("{node} answers {name} with: {error}")))
+                let kind = LiveErrorKind::of_reply(&error);
+                Err(LiveError::of(kind, format!("{node} answers {name} with: {error}")))
             }
             reply => Ok(reply),
         }

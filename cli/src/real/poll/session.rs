@@ -11,7 +11,7 @@ use hashslot_watch::Replies;
 
 use super::route::Peer;
 use crate::real::backend::existing::EndpointType;
-use crate::real::error::LiveError;
+use crate::real::error::{LiveError, LiveErrorKind};
 use crate::real::observe::dialer::{Dialer, no_reply, refused, tls_error, unreachable};
 use crate::real::observe::query::{field, is_credential};
 use crate::real::observe::{Connection, Endpoint, NodeEntry, Topology, look_up};
@@ -185,7 +185,8 @@ impl LinkFailure {
     }
 
     fn refused(peer: &Peer, text: &str) -> LinkFailure {
-        let advise = |advice| LiveError::server(format!("{peer} answers: {text}; {advice}"));
+        let kind = LiveErrorKind::of_reply(text);
+        let advise = |advice| LiveError::of(kind, format!("{peer} answers: {text}; {advice}"));
         let error = match text.split(' ').next().unwrap_or_default() {
             "NOPERM" => advise("without CLUSTER NODES nothing can be drawn: allow +cluster|nodes"),
             "DENIED" => advise("give it a password, or start it with --protected-mode no"),

@@ -1,5 +1,6 @@
 //! Adding a real Sentinel to a running deployment.
 
+use hashslot_core::base::Addr;
 use hashslot_core::node::Node;
 use hashslot_core::sim::bootstrap::sentinels::{MASTER_NAME, monitor_commands};
 use hashslot_core::sim::step::{Port, Step};
@@ -17,23 +18,33 @@ impl Cluster {
     pub(crate) fn add_sentinel(&mut self, port: Port) -> LiveResult {
         let step = Step::AddSentinel(port);
         let after = self.rehearse(&step)?;
-        let ports = self.nodes().ports();
-        let first = ports.first().and_then(|&first| self.nodes().place(first));
-        let named = ports.into_iter().find_map(|it| self.master_named_by(it));
-        let master = named.or(first.map(|addr| (addr.ip().to_string(), addr.port())));
-        let (ip, master) = master.ok_or_else(|| LiveError::invalid("there is no master"))?;
-        self.nodes_mut().expect_sentinel(port)?;
+        let Some((ip, master)) = self.monitored_master() else {
+            return Err(LiveError::invalid("there is no master"));
+        };
+
+        self.backend.provisioning()?.expect_sentinel(port)?;
         if self.has_addresses() {
             self.add_node_at(&step, port)?;
         } else {
-            self.nodes_mut().add(port)?;
+            self.backend.provisioning()?.add(port, Addr::loopback(port.number()))?;
             self.reference = after;
             self.register_new_node(port)?;
         }
+
         for words in monitor_commands(self.setup(), &ip, master) {
             expect_ok(self, port, &words.iter().map(String::as_str).collect::<Vec<_>>())?;
         }
         Ok(())
+    }
+
+    /// The address of the master that the other Sentinels monitor, or else that of the first node.
+    fn monitored_master(&mut self) -> Option<(String, u16)> {
+        let ports = self.ports();
+        if let Some(named) = ports.iter().find_map(|&port| self.master_named_by(port)) {
+            return Some(named);
+        }
+        let first = self.backend.peer_addr(*ports.first()?)?;
+        Some((first.ip().to_string(), first.port()))
     }
 
     /// The address of the master, according to a node; `None` unless it is a running Sentinel.

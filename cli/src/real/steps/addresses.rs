@@ -54,13 +54,19 @@ impl Cluster {
     /// Restarts a node at the address that `step` gives it in the simulator.
     pub(crate) fn restart_at(&mut self, step: &Step, port: Port, data: DiskState) -> LiveResult {
         let after = self.rehearse(step)?;
-        let (old, new) = (require_addr(&self.reference, port)?, require_addr(&after, port)?);
-        let before = self.nodes().roll().addr(port);
-        self.nodes_mut().restart_at(port, data, new)?;
+        let old = require_addr(&self.reference, port)?;
+        let new = require_addr(&after, port)?;
+        let old_real = self.backend.registry().addr(port);
+        self.backend.provisioning()?.restart_at(port, data, new)?;
         self.reference = after;
-        before.into_iter().for_each(|real| self.names.add_site(old, real));
+
+        // Other nodes still name the old address in their replies, so it keeps its translation.
+        if let Some(real) = old_real {
+            self.names.add_site(old, real);
+        }
         self.register_node(port)?;
         self.clients.follow(port, endpoint_of(old), endpoint_of(new));
+
         self.apply_firewall(&self.reference.clone(), port, None)?;
         self.silence_vacant_addresses()
     }
@@ -69,7 +75,7 @@ impl Cluster {
     pub(crate) fn add_node_at(&mut self, step: &Step, port: Port) -> LiveResult {
         let after = self.rehearse(step)?;
         let addr = require_addr(&after, port)?;
-        self.nodes_mut().add_at(port, addr)?;
+        self.backend.provisioning()?.add(port, addr)?;
         self.reference = after;
         self.register_new_node(port)?;
         self.silence_vacant_addresses()
@@ -79,8 +85,8 @@ impl Cluster {
     /// Fails with the simulator's hint if it refuses the step.
     pub(crate) fn rehearse(&self, step: &Step) -> Result<World, LiveError> {
         let (mut world, mut trace) = (self.reference.clone(), Trace::new(Level::Facts));
-        for port in self.nodes().ports() {
-            let state = self.nodes().standing(port);
+        for port in self.ports() {
+            let state = self.state_of(port);
             let has_ended = matches!(state, Some(ProcessState::Ended | ProcessState::Crashed));
             let restarts =
                 matches!(*step.without_address(), Step::Restart { node, .. } if node == port);
@@ -110,7 +116,13 @@ impl Cluster {
             nodes.map(move |(_, port, _)| (port, service))
         };
         let ports: Vec<_> = closed(Service::Client).chain(closed(Service::Bus)).collect();
-        self.nodes_mut().close_ports(&ports)?;
+        match self.backend.local_processes() {
+            Ok(processes) => processes.close_ports(&ports)?,
+            // On other backends all ports are open, as wanted.
+            Err(_) if ports.is_empty() => {}
+            Err(error) => return Err(error),
+        }
+
         self.names.closed = closed(Service::Client).map(|(port, _)| self.endpoint(port)).collect();
         if only != Some(Service::Bus) && ports.contains(&(changed, Service::Client)) {
             self.clients.disconnect_from(self.endpoint(changed));
@@ -126,7 +138,7 @@ impl Cluster {
         };
         let vacant = self.names.sites().filter(|(at, _)| is_vacant(at)).map(|(_, real)| real.ip);
         let vacant: Vec<_> = vacant.collect();
-        self.nodes_mut().vacate(&vacant)
+        self.backend.provisioning()?.vacate(&vacant)
     }
 }
 

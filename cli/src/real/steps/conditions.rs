@@ -5,7 +5,6 @@ use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
-use crate::real::backend::ProcessState;
 use crate::real::observe::condition::{self, ClusterProbe};
 use crate::real::steps::Cluster;
 
@@ -23,8 +22,7 @@ impl Cluster {
 
 impl ClusterProbe for Cluster {
     fn running(&self) -> Vec<Port> {
-        let ports = self.nodes().ports().into_iter();
-        ports.filter(|&port| self.nodes().standing(port) == Some(ProcessState::Running)).collect()
+        self.running_ports()
     }
 
     fn id_of(&self, node: Port) -> Option<NodeId> {

@@ -20,7 +20,7 @@ impl Cluster {
         let scope = Scope {
             is_node: &|port| self.is_at_usual_address(port),
             site_of: &|at| self.names.site(at),
-            ip_of: &|port| self.nodes().place(port).map(|addr| *addr.ip()),
+            ip_of: &|port| self.backend.peer_addr(port).map(|addr| *addr.ip()),
             has_sentinels: self.setup().sentinels > 0,
         };
         confinement::check(step, &scope).and_then(|()| self.check_redirects(step)).map_err(|why| {
@@ -30,7 +30,7 @@ impl Cluster {
 
     /// Whether every node reports, through `COMMAND INFO`, that it has no command `name`.
     fn is_unknown(&mut self, name: &str) -> bool {
-        self.nodes().ports().into_iter().all(|port| {
+        self.ports().into_iter().all(|port| {
             let Some(Reply::Array(found)) = self.ask_node(port, &["COMMAND", "INFO", name]) else {
                 return false;
             };

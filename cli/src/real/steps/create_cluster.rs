@@ -34,7 +34,7 @@ pub fn create_cluster(cluster: &mut Cluster, setup: &Setup) -> Result<(), LiveEr
         thread::sleep(EMPTY_NODE_UPTIME);
         return Ok(());
     }
-    let ports = cluster.nodes().ports();
+    let ports = cluster.ports();
     if setup.sentinels > 0 {
         return create_with_sentinels(cluster, setup, ports[0]);
     }
@@ -54,7 +54,7 @@ fn create_with_sentinels(
     setup: &Setup,
     first: Port,
 ) -> Result<(), LiveError> {
-    let master = cluster.nodes().place(first);
+    let master = cluster.backend.peer_addr(first);
     let master = master.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
     set_repl_delays(cluster, &[first], ["0", "1"])?;
     for round in sentinels::formation_phases(setup, &master.ip().to_string()) {
@@ -100,7 +100,7 @@ fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Live
         let epoch = (index + 1).to_string();
         expect_ok(cluster, port, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch])?;
     }
-    let first = cluster.nodes().place(ports[0]);
+    let first = cluster.backend.peer_addr(ports[0]);
     let first = first.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
     let (ip, port) = (first.ip().to_string(), first.port().to_string());
     let bus_port = setup.addr_of(ports[0]).bus_port.to_string();

@@ -1,57 +1,58 @@
-//! The steps about the links between nodes: cuts, partitions and dropped bus messages.
+//! The steps about the links between nodes: cuts, partitions, latency and dropped bus messages.
 
+use hashslot_core::base::SimDuration;
 use hashslot_core::sim::step::{MessageKind, Party, PathDirection, Port};
 
-use super::cluster::refused;
-use crate::real::backend::Nodes;
+use super::Cluster;
 use crate::real::backend::faults::links::packet_type;
-use crate::real::error::LiveResult;
-use crate::real::steps::Cluster;
+use crate::real::error::{LiveError, LiveResult, bail, ensure};
+
+/// The argument of `DEBUG DROP-CLUSTER-PACKET-FILTER` that drops nothing.
+const NO_FILTER: i32 = -1;
 
 impl Cluster {
-    /// Applies `act` to the link between two nodes, in one or both directions. Fails for `outside`.
-    pub(super) fn between(
+    pub(super) fn cut(&mut self, from: Party, to: Party, way: PathDirection) -> LiveResult {
+        let links = links_between(from, to, way)?;
+        self.backend.partitions()?.cut(&links)
+    }
+
+    pub(super) fn heal(&mut self, one: Party, other: Party) -> LiveResult {
+        for (from, to) in links_between(one, other, PathDirection::BothWays)? {
+            self.backend.partitions()?.heal(from, to)?;
+        }
+        Ok(())
+    }
+
+    /// Cuts the links between groups. The nodes that no group names form one more.
+    pub(super) fn partition(&mut self, groups: &[Vec<Port>]) -> LiveResult {
+        let group_of = |port: Port| groups.iter().position(|group| group.contains(&port));
+
+        let mut links = Vec::new();
+        for from in self.ports() {
+            for to in self.ports() {
+                if group_of(from) != group_of(to) {
+                    links.push((from, to));
+                }
+            }
+        }
+        self.backend.partitions()?.cut(&links)
+    }
+
+    pub(super) fn slow(
         &mut self,
         from: Party,
         to: Party,
         way: PathDirection,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
+        latency: SimDuration,
+        jitter: SimDuration,
     ) -> LiveResult {
-        match (from, to) {
-            (Party::Node(from), Party::Node(to)) => self.each_way(from, to, way, act),
-            (Party::Outside, _) | (_, Party::Outside) => {
-                refused("`outside` works only in the simulator: name two nodes")
-            }
+        for (from, to) in links_between(from, to, way)? {
+            self.backend.link_faults()?.slow(from, to, latency, jitter)?;
         }
+        Ok(())
     }
 
-    fn each_way(
-        &mut self,
-        from: Port,
-        to: Port,
-        way: PathDirection,
-        act: impl Fn(&mut dyn Nodes, Port, Port) -> LiveResult,
-    ) -> LiveResult {
-        if from == to {
-            return refused("a node has no path to itself: name two nodes");
-        }
-        act(self.nodes_mut(), from, to)?;
-        match way {
-            PathDirection::OneWay => Ok(()),
-            PathDirection::BothWays => act(self.nodes_mut(), to, from),
-        }
-    }
-
-    pub(crate) fn partition(&mut self, groups: &[Vec<Port>]) -> LiveResult {
-        let group_of = |port: Port| groups.iter().position(|group| group.contains(&port));
-        let ports = self.nodes().ports();
-        let links = ports.iter().flat_map(|&from| ports.iter().map(move |&to| (from, to)));
-        let links: Vec<_> = links.filter(|&(from, to)| group_of(from) != group_of(to)).collect();
-        self.nodes_mut().cut_all(&links)
-    }
-
-    /// Drops bus messages of one type. If the target cannot filter by sender, falls back to the
-    /// receiver's packet filter when the sender is its only peer.
+    /// Drops the bus messages of one type.
     pub(super) fn drop_messages(
         &mut self,
         kind: MessageKind,
@@ -59,25 +60,35 @@ impl Cluster {
         to: Port,
         way: PathDirection,
     ) -> LiveResult {
-        let dropped =
-            self.each_way(from, to, way, |nodes, from, to| nodes.drop_kind(kind, from, to));
-        let Err(err) = dropped else { return Ok(()) };
-        let is_alone = !self.nodes().ports().iter().any(|&port| port != to && port != from);
-        let Some(number) = packet_type(kind).filter(|_| is_alone && from != to) else {
-            return Err(err);
-        };
-        self.filter(to, i32::from(number))?;
-        match way {
-            PathDirection::OneWay => Ok(()),
-            PathDirection::BothWays => self.filter(from, i32::from(number)),
+        let links = links_between(Party::Node(from), Party::Node(to), way)?;
+        let Err(error) = self.drop_by_proxy(kind, &links) else { return Ok(()) };
+
+        // The receiver's own filter needs no root. It ignores the sender, so it is the same fault
+        // only if there is no third node.
+        let is_pair = self.ports().iter().all(|&port| port == from || port == to);
+        let Some(number) = packet_type(kind).filter(|_| is_pair) else { return Err(error) };
+        for (_, receiver) in links {
+            self.filter(receiver, i32::from(number))?;
         }
+        Ok(())
     }
 
+    fn drop_by_proxy(&mut self, kind: MessageKind, links: &[(Port, Port)]) -> LiveResult {
+        for &(from, to) in links {
+            self.backend.link_faults()?.drop_kind(kind, from, to)?;
+        }
+        Ok(())
+    }
+
+    /// Ends both ways of dropping messages.
     pub(super) fn drop_none(&mut self) -> LiveResult {
-        self.nodes_mut().drop_none()?;
-        let mut running = self.nodes().ports();
-        running.retain(|&port| self.admin_addr(port).is_some());
-        running.into_iter().try_for_each(|port| self.filter(port, -1))
+        if let Ok(link_faults) = self.backend.link_faults() {
+            link_faults.drop_none();
+        }
+        for port in self.running_ports() {
+            self.filter(port, NO_FILTER)?;
+        }
+        Ok(())
     }
 
     /// Makes a node drop incoming bus messages of type `number`
@@ -86,4 +97,21 @@ impl Cluster {
         let number = number.to_string();
         self.admin_command(node, &["DEBUG", "DROP-CLUSTER-PACKET-FILTER", &number])
     }
+}
+
+/// Returns the one or two links that a step names, each as sender and receiver.
+fn links_between(
+    from: Party,
+    to: Party,
+    way: PathDirection,
+) -> Result<Vec<(Port, Port)>, LiveError> {
+    let (Party::Node(from), Party::Node(to)) = (from, to) else {
+        bail!(Unsupported, "`outside` works only in the simulator: name two nodes")
+    };
+    ensure!(from != to, Invalid, "a node has no path to itself: name two nodes");
+
+    Ok(match way {
+        PathDirection::OneWay => vec![(from, to)],
+        PathDirection::BothWays => vec![(from, to), (to, from)],
+    })
 }

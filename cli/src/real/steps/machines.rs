@@ -1,6 +1,6 @@
 //! Machines and zones on real nodes: a step about one becomes faults of its nodes.
 
-use hashslot_core::sim::step::{DiskState, DomainAction, MachineStep, Port, Step};
+use hashslot_core::sim::step::{DiskState, DomainAction, MachineStep, Party, Port, Step};
 use hashslot_core::sim::{Level, Trace};
 
 use crate::real::backend::ProcessState;
@@ -31,7 +31,7 @@ impl Cluster {
 
     /// Crashes a node, and every other node on its machine.
     pub(crate) fn crash_machine_of(&mut self, node: Port) -> LiveResult {
-        self.nodes_mut().crash(node)?;
+        self.backend.process_control()?.crash(node)?;
         self.crash_all(&self.reference.placement().neighbours(node))
     }
 
@@ -39,7 +39,7 @@ impl Cluster {
     /// SIGTERM or SHUTDOWN. Only then may it move to another machine.
     fn notice_exit(&mut self, node: Port) {
         let is_placed = self.reference.placement().machine_of(node).is_some();
-        let is_running = self.nodes().standing(node) == Some(ProcessState::Running);
+        let is_running = self.state_of(node) == Some(ProcessState::Running);
         if is_placed && is_running && self.ask_text(node, &["INFO", "server"]).is_none() {
             self.reference.begin(&Step::Kill(node), &mut Trace::new(Level::Off));
         }
@@ -47,27 +47,30 @@ impl Cluster {
 
     fn crash_all(&mut self, nodes: &[Port]) -> LiveResult {
         let up: Vec<Port> = nodes.iter().copied().filter(|&it| !self.has_crashed(it)).collect();
-        self.nodes_mut().crash_all(&up)
+        self.backend.process_control()?.crash_all(&up)
     }
 
+    /// Heals the links of these nodes, and restarts those that have ended.
     fn restore(&mut self, nodes: &[Port]) -> LiveResult {
         for &node in nodes {
-            for other in self.nodes().ports().into_iter().filter(|&other| other != node) {
-                self.nodes_mut().heal(node, other)?;
-                self.nodes_mut().heal(other, node)?;
+            for other in self.ports().into_iter().filter(|&other| other != node) {
+                self.heal(Party::Node(node), Party::Node(other))?;
             }
         }
-        let ended: Vec<Port> = nodes.iter().copied().filter(|&it| self.has_ended(it)).collect();
-        ended
-            .into_iter()
-            .try_for_each(|node| self.execute(&Step::Restart { node, data: DiskState::Keep }))
+
+        for &node in nodes {
+            if self.has_ended(node) {
+                self.execute(&Step::Restart { node, data: DiskState::Keep })?;
+            }
+        }
+        Ok(())
     }
 
     fn has_crashed(&self, node: Port) -> bool {
-        self.nodes().standing(node) == Some(ProcessState::Crashed)
+        self.state_of(node) == Some(ProcessState::Crashed)
     }
 
     fn has_ended(&self, node: Port) -> bool {
-        self.has_crashed(node) || self.nodes().standing(node) == Some(ProcessState::Ended)
+        self.has_crashed(node) || self.state_of(node) == Some(ProcessState::Ended)
     }
 }

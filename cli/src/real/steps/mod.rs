@@ -1,21 +1,28 @@
-//! Executes the steps of a script on real nodes.
+//! The executor: applies the steps of a script to real nodes.
+//!
+//! `execute` has the one `match` over all steps, and the other files have the steps of one topic.
+//! On a user's cluster, `safeguard` checks each step again and writes it to the journal, and
+//! `undo` takes the changes back.
 
-pub(crate) mod add_sentinel;
-pub(crate) mod addresses;
+mod add_sentinel;
+mod addresses;
 pub(crate) mod clean;
-pub(crate) mod clients;
+mod clients;
 pub(crate) mod cluster;
+mod commands;
 mod conditions;
-pub(crate) mod confine;
-pub(crate) mod create_cluster;
+mod confine;
+mod create_cluster;
+mod execute;
 pub(crate) mod lesson;
+mod lifecycle;
 mod links;
-pub(crate) mod machines;
-pub(crate) mod redis_cli;
+mod machines;
+mod redis_cli;
 mod safeguard;
 mod start;
 pub(crate) mod undo;
-pub(crate) mod work;
+mod work;
 
 pub use clients::ObservedNote;
 pub use cluster::Cluster;

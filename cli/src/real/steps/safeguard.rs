@@ -111,8 +111,7 @@ impl Cluster {
 
     /// Checks a step and writes it down. Returns whether it is a guest's change of the cluster.
     fn admit(&mut self, step: &Step) -> Result<bool, LiveError> {
-        let mut running = self.nodes().ports();
-        running.retain(|&node| self.admin_addr(node).is_some());
+        let running = self.running_ports();
         let Some(guard) = self.safeguard.as_mut().filter(|guard| !guard.is_halted) else {
             bail!(Refused, "the run has ended")
         };
@@ -140,7 +139,9 @@ impl Cluster {
 
     /// Finds a restarted node of a lent cluster, whose published port may have changed.
     pub(super) fn reconnect(&mut self, node: Port) -> LiveResult {
-        if let (Some(door), Some(existing)) = (self.nodes().door(node), &mut self.names.existing) {
+        if let (Some(door), Some(existing)) =
+            (self.backend.dial_addr(node), &mut self.names.existing)
+        {
             existing.set_door(node, door.into());
             self.admin.set_door(node, door.into());
         }

@@ -33,7 +33,7 @@ impl Containers {
             self.holders.insert(addr.ip, holder);
         }
         self.replace(port, data, addr)?;
-        self.roll.relocate(port, addr);
+        self.registry.relocate(port, addr);
         self.update_filters()
     }
 

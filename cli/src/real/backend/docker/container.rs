@@ -12,7 +12,7 @@ use futures_util::stream::BoxStream;
 use tokio::io::AsyncWrite;
 
 use super::engine::{error_message, is_taken};
-use super::interrupt;
+use super::exit_hook;
 use crate::real::backend::owner;
 use crate::real::error::LiveError;
 
@@ -33,7 +33,7 @@ pub async fn create(
     name: &str,
     body: ContainerCreateBody,
 ) -> Result<String, LiveError> {
-    let _guard = interrupt::creation_guard().await;
+    let _guard = exit_hook::creation_guard().await;
     let body = ContainerCreateBody { labels: Some(owner::labels(run)), ..body };
     let named = |name: &str| Some(CreateContainerOptionsBuilder::default().name(name).build());
     let mut made = api.create_container(named(name), body.clone()).await;

@@ -1,20 +1,18 @@
-//! Real nodes in Docker containers, with fault injection.
+//! Real nodes in Docker containers.
 //!
-//! Kill, start and pause go through the Docker daemon. To lose files or to change its address, a
-//! node's container is replaced, and the surviving files are copied to the new one. The containers
-//! and the network are removed on drop, including after a panic or Ctrl-C.
+//! To lose files or to change its address, a node's container is replaced, and the surviving files
+//! are copied to the new one. The containers and the network are removed on drop, including after a
+//! panic or Ctrl-C.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{Ipv4Addr, SocketAddrV4};
-use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use bollard::query_parameters::{InspectContainerOptions, KillContainerOptionsBuilder};
+use bollard::query_parameters::InspectContainerOptions;
 use bytes::Bytes;
-use hashslot_core::base::{Addr, SimDuration};
-use hashslot_core::node::Service;
-use hashslot_core::sim::step::{DiskState, MessageKind, Port};
+use hashslot_core::base::Addr;
+use hashslot_core::sim::step::{DiskState, Port};
 use tokio::task::JoinSet;
 
 use super::engine::{Docker, error_message};
@@ -24,13 +22,16 @@ use super::pair::{ContainerFactory, Holder, SETTINGS, StartConfig};
 use super::probe::version_at;
 use super::sweep::remove_run;
 use super::tunnel::Tunnel;
-use super::{archive, container, interrupt};
+use super::{archive, container, exit_hook};
 use crate::errln;
+use crate::real::backend::abilities::{
+    Backend, DataFiles, Logs, Partitions, ProcessControl, Provisioning, RedisCliHost,
+};
 use crate::real::backend::address_table::AddressTable;
 use crate::real::backend::faults::firewall::Firewall;
-use crate::real::backend::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
+use crate::real::backend::faults::links::{LinkFaults, ProxiedLinks};
 use crate::real::backend::{
-    CleanupPolicy, NODES_CONF, NodeRegistry, Nodes, Options, ProcessState, owner, settings,
+    CleanupPolicy, NODES_CONF, NodeRegistry, Options, ProcessState, owner, settings,
 };
 use crate::real::error::{LiveError, LiveResult};
 
@@ -45,7 +46,7 @@ pub struct Containers {
     pub(super) docker: Docker,
     pub(super) factory: ContainerFactory,
     options: Options,
-    pub(super) roll: NodeRegistry,
+    pub(super) registry: NodeRegistry,
     pub(super) addresses: AddressTable,
     pub(super) holders: BTreeMap<Ipv4Addr, Holder>,
     /// The ID of the container that runs each node's server.
@@ -57,7 +58,7 @@ pub struct Containers {
     /// The ID of the container for clients, once it runs.
     pub(super) client: Option<String>,
     pub(super) tunnel: Option<Tunnel>,
-    paths: ProxiedLinks,
+    pub(super) paths: ProxiedLinks,
     /// The firewall in each holder's network namespace, which redirects to the proxies.
     pub(super) firewalls: BTreeMap<Ipv4Addr, Firewall>,
     version: String,
@@ -79,14 +80,14 @@ impl Containers {
             return Err(LiveError::unsupported(hint));
         }
         let run = owner::new_run();
-        interrupt::register(&run, docker.api());
+        exit_hook::register(&run, docker.api());
         let network = docker.run(Network::make(docker.api(), &run));
-        let network = network.inspect_err(|_| interrupt::unregister(&run))?;
+        let network = network.inspect_err(|_| exit_hook::unregister(&run))?;
         let mut containers = Containers {
             docker: docker.clone(),
             factory: ContainerFactory::new(docker, network, run),
             options,
-            roll: NodeRegistry::default(),
+            registry: NodeRegistry::default(),
             addresses: AddressTable::default(),
             holders: BTreeMap::new(),
             servers: BTreeMap::new(),
@@ -139,8 +140,8 @@ impl Containers {
         started.sort_unstable_by_key(|&(port, ..)| port);
         for (port, addr, pair) in started {
             let (holder, server) = pair?;
-            self.roll.register(port, addr.ip);
-            self.roll.relocate(port, addr);
+            self.registry.register(port, addr.ip);
+            self.registry.relocate(port, addr);
             self.holders.insert(addr.ip, holder);
             self.servers.insert(port, server);
         }
@@ -149,25 +150,30 @@ impl Containers {
     }
 
     /// Starts an ended node again, at the real address `addr` or at its last one.
-    fn start_again(&mut self, port: Port, data: DiskState, addr: Option<Addr>) -> LiveResult {
-        if self.roll.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
-            self.roll.set_state(port, ProcessState::Ended);
+    pub(super) fn start_again(
+        &mut self,
+        port: Port,
+        data: DiskState,
+        addr: Option<Addr>,
+    ) -> LiveResult {
+        if self.registry.state(port) == Some(ProcessState::Running) && self.is_ending(port)? {
+            self.registry.set_state(port, ProcessState::Ended);
         }
-        self.roll.may_restart(port, data)?;
-        let Some(addr) = addr.or(self.roll.addr(port)) else { return Ok(()) };
-        if self.roll.addr(port) != Some(addr) {
+        self.registry.may_restart(port, data)?;
+        let Some(addr) = addr.or(self.registry.addr(port)) else { return Ok(()) };
+        if self.registry.addr(port) != Some(addr) {
             self.relocate(port, data, addr)?;
         } else if data != DiskState::Keep {
             self.replace(port, data, addr)?;
         }
         self.update_silence(Some(addr.ip))?;
         self.docker.run(self.factory.start(self.server(port)?))?;
-        self.roll.set_state(port, ProcessState::Running);
+        self.registry.set_state(port, ProcessState::Running);
         self.await_node(port)
     }
 
     fn await_node(&mut self, port: Port) -> LiveResult {
-        let (server, door) = (self.server(port)?, self.holder(self.roll.ip(port)?)?.door);
+        let (server, door) = (self.server(port)?, self.holder(self.registry.ip(port)?)?.door);
         let begun = Instant::now();
         loop {
             if let Some(version) = version_at(door) {
@@ -223,26 +229,10 @@ impl Containers {
             .map_err(|error| LiveError::host(format!("redis.conf cannot be packed: {error}")))
     }
 
-    fn server(&self, port: Port) -> Result<&str, LiveError> {
-        self.roll.ip(port)?;
+    pub(super) fn server(&self, port: Port) -> Result<&str, LiveError> {
+        self.registry.ip(port)?;
         let server = self.servers.get(&port).map(String::as_str);
         server.ok_or_else(|| LiveError::invalid(format!("{port} has no container")))
-    }
-
-    /// Sends SIGKILL to the node's container, even a paused one, and records the new state.
-    fn end(&mut self, port: Port, standing: ProcessState) -> LiveResult {
-        self.signal(port, "SIGKILL")?;
-        self.roll.set_state(port, standing);
-        Ok(())
-    }
-
-    fn signal(&self, port: Port, signal: &str) -> LiveResult {
-        let server = self.server(port)?;
-        let options = KillContainerOptionsBuilder::default().signal(signal).build();
-        let done = self.docker.run(self.factory.api.kill_container(server, Some(options)));
-        done.map_err(|error| {
-            LiveError::engine(format!("{port} cannot get {signal}: {}", error_message(&error)))
-        })
     }
 
     /// Replaces a node's container with one at the real address `addr`, which gets the files that
@@ -285,101 +275,75 @@ impl Containers {
     }
 }
 
-impl LinkFaults for Containers {
-    fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
-        let namespace = self.firewall(port)?.namespace().map(Path::to_owned);
-        self.addresses.record_proxy()?;
-        Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace })
-    }
-
-    fn firewall(&mut self, port: Port) -> Result<&mut Firewall, LiveError> {
-        self.firewall_at(self.roll.ip(port)?)
-    }
-
-    fn paths(&mut self) -> &mut ProxiedLinks {
-        &mut self.paths
-    }
-}
-
-impl Nodes for Containers {
-    fn roll(&self) -> &NodeRegistry {
-        &self.roll
-    }
-
-    fn as_containers(&mut self) -> Option<&mut Containers> {
-        Some(self)
+impl Backend for Containers {
+    fn registry(&self) -> &NodeRegistry {
+        &self.registry
     }
 
     fn describe(&self) -> String {
         format!("redis-server {} in containers of {}", self.version, self.docker.image())
     }
 
-    fn door(&self, port: Port) -> Option<SocketAddrV4> {
-        self.holders.get(&self.roll.addr(port)?.ip).map(|holder| holder.door)
+    fn dial_addr(&self, port: Port) -> Option<SocketAddrV4> {
+        self.holders.get(&self.registry.addr(port)?.ip).map(|holder| holder.door)
     }
 
-    /// Always `None`: a container's PIDs are not meaningful on this machine.
-    fn pid(&self, _: Port) -> Option<u32> {
-        None
+    fn process_control(&mut self) -> Result<&mut dyn ProcessControl, LiveError> {
+        Ok(self)
     }
 
+    fn partitions(&mut self) -> Result<&mut dyn Partitions, LiveError> {
+        Ok(self)
+    }
+
+    fn data_files(&self) -> Result<&dyn DataFiles, LiveError> {
+        Ok(self)
+    }
+
+    fn logs(&self) -> Result<&dyn Logs, LiveError> {
+        Ok(self)
+    }
+
+    fn link_faults(&mut self) -> Result<&mut dyn LinkFaults, LiveError> {
+        Ok(self)
+    }
+
+    fn provisioning(&mut self) -> Result<&mut dyn Provisioning, LiveError> {
+        Ok(self)
+    }
+
+    fn redis_cli_host(&mut self) -> Result<&mut dyn RedisCliHost, LiveError> {
+        Ok(self)
+    }
+}
+
+impl DataFiles for Containers {
     fn file(&self, port: Port, name: &str) -> String {
         let Ok(server) = self.server(port) else { return String::new() };
         let archive = self.docker.run(archive::fetch(&self.factory.api, server, name));
         archive.and_then(|archive| archive::text_of(&archive)).unwrap_or_default()
     }
+}
 
+impl Logs for Containers {
     fn log_text(&self, port: Port) -> String {
         let mut text = self.past_logs.get(&port).cloned().unwrap_or_default();
         let Ok(server) = self.server(port) else { return text };
         text.push_str(&self.docker.run(archive::log(&self.factory.api, server)));
         text
     }
+}
 
-    fn add(&mut self, port: Port) -> LiveResult {
-        self.add_at(port, Addr::loopback(port.number()))
-    }
-
-    fn add_at(&mut self, port: Port, at: Addr) -> LiveResult {
-        self.roll.may_add(port)?;
+impl Provisioning for Containers {
+    fn add(&mut self, port: Port, at: Addr) -> LiveResult {
+        self.registry.may_add(port)?;
         self.start_nodes(&[(port, at)])
     }
 
     fn expect_sentinel(&mut self, port: Port) -> LiveResult {
-        self.roll.may_add(port)?;
+        self.registry.may_add(port)?;
         self.options.added_sentinels.push(port);
         Ok(())
-    }
-
-    fn kill(&mut self, port: Port) -> LiveResult {
-        self.roll.may_kill(port)?;
-        self.end(port, ProcessState::Ended)
-    }
-
-    fn terminate(&mut self, port: Port) -> LiveResult {
-        self.roll.may_kill(port)?;
-        self.signal(port, "SIGTERM")
-    }
-
-    /// Silences the machine before killing the process, so that peers see no connection reset.
-    fn crash(&mut self, port: Port) -> LiveResult {
-        self.roll.may_crash(port)?;
-        self.attach_filters()?;
-        self.addresses.silent.insert(self.roll.ip(port)?);
-        self.update_filters()?;
-        match self.roll.state(port) {
-            Some(ProcessState::Running | ProcessState::Paused) => {
-                self.end(port, ProcessState::Crashed)
-            }
-            _ => {
-                self.roll.set_state(port, ProcessState::Crashed);
-                Ok(())
-            }
-        }
-    }
-
-    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
-        self.start_again(port, data, None)
     }
 
     fn restart_at(&mut self, port: Port, data: DiskState, at: Addr) -> LiveResult {
@@ -387,91 +351,9 @@ impl Nodes for Containers {
         self.start_again(port, data, Some(addr))
     }
 
-    fn close_ports(&mut self, ports: &[(Port, Service)]) -> LiveResult {
-        match ports {
-            [] => Ok(()),
-            _ => Err(LiveError::unsupported(
-                "the ports of a container stay open: use --on processes",
-            )),
-        }
-    }
-
     fn vacate(&mut self, ips: &[Ipv4Addr]) -> LiveResult {
         self.addresses.vacant = ips.to_vec();
         self.update_silence(None)
-    }
-
-    fn pause(&mut self, port: Port) -> LiveResult {
-        self.roll.may_pause(port)?;
-        let done = self.docker.run(self.factory.api.pause_container(self.server(port)?));
-        done.map_err(|error| {
-            LiveError::engine(format!("{port} cannot be paused: {}", error_message(&error)))
-        })?;
-        self.roll.set_state(port, ProcessState::Paused);
-        Ok(())
-    }
-
-    fn resume(&mut self, port: Port) -> LiveResult {
-        self.roll.may_resume(port)?;
-        let done = self.docker.run(self.factory.api.unpause_container(self.server(port)?));
-        done.map_err(|error| {
-            LiveError::engine(format!("{port} cannot resume: {}", error_message(&error)))
-        })?;
-        self.roll.set_state(port, ProcessState::Running);
-        Ok(())
-    }
-
-    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
-        self.cut_all(&[(from, to)])
-    }
-
-    fn cut_all(&mut self, links: &[(Port, Port)]) -> LiveResult {
-        links
-            .iter()
-            .try_for_each(|&(from, to)| self.roll.ip(from).and(self.roll.ip(to)).map(drop))?;
-        self.attach_filters()?;
-        self.cuts.extend(links);
-        self.update_filters()
-    }
-
-    fn heal(&mut self, from: Port, to: Port) -> LiveResult {
-        self.roll.ip(from).and(self.roll.ip(to))?;
-        self.paths.heal(from, to);
-        self.cuts.remove(&(from, to));
-        self.update_filters()
-    }
-
-    fn heal_all(&mut self) -> LiveResult {
-        self.paths.heal_all();
-        self.cuts.clear();
-        self.update_filters()
-    }
-
-    fn slow(
-        &mut self,
-        from: Port,
-        to: Port,
-        latency: SimDuration,
-        jitter: SimDuration,
-    ) -> LiveResult {
-        self.slow_down(from, to, latency, jitter)
-    }
-
-    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
-        self.lose_some(from, to, percent)
-    }
-
-    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
-        self.drop_some(kind, from, to)
-    }
-
-    fn drop_none(&mut self) -> LiveResult {
-        self.paths.drop_none();
-        Ok(())
-    }
-
-    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
-        self.break_connections(one, other)
     }
 }
 
@@ -485,6 +367,6 @@ impl Drop for Containers {
                 errln!("{err}; run `hashslot clean`");
             }
         }
-        interrupt::unregister(&self.factory.run);
+        exit_hook::unregister(&self.factory.run);
     }
 }

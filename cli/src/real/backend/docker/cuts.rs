@@ -10,7 +10,7 @@ use crate::real::error::LiveResult;
 impl Containers {
     /// Silences exactly the addresses that must be silent, but not `starting`.
     pub(super) fn update_silence(&mut self, starting: Option<Ipv4Addr>) -> LiveResult {
-        let silent = self.addresses.to_silence(&self.roll, starting);
+        let silent = self.addresses.to_silence(&self.registry, starting);
         if silent.iter().any(|ip| !self.filters.contains_key(ip)) {
             self.attach_filters()?;
         }
@@ -46,8 +46,8 @@ impl Containers {
         let mut ips: BTreeSet<Ipv4Addr> = if self.addresses.silent.contains(&source) {
             self.holders.keys().copied().chain([network.gateway(), network.client_ip()]).collect()
         } else {
-            let cuts = self.cuts.iter().filter(|&&(from, _)| self.roll.ip(from) == Ok(source));
-            cuts.filter_map(|&(_, to)| self.roll.ip(to).ok()).collect()
+            let cuts = self.cuts.iter().filter(|&&(from, _)| self.registry.ip(from) == Ok(source));
+            cuts.filter_map(|&(_, to)| self.registry.ip(to).ok()).collect()
         };
         ips.remove(&source);
         ips

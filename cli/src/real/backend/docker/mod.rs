@@ -12,7 +12,7 @@
 //! - [`Containers`] are the nodes of a cluster: two containers per node, on a network of their own.
 //! - A helper container in the network namespace of each node cuts its links.
 //! - Nodes are reached by the bridge, by published ports, or by a tunnel through the daemon.
-//! - [`sweep`] removes the leftovers of dead runs; a signal handler cleans up on Ctrl-C.
+//! - [`sweep`] removes the leftovers of dead runs; an exit hook cleans up after a signal.
 
 mod access;
 mod addresses;
@@ -21,10 +21,11 @@ mod container;
 mod containers;
 mod cuts;
 mod engine;
+mod exit_hook;
+mod faults;
 mod helper;
 mod host;
 mod image;
-mod interrupt;
 mod link_filter;
 pub(crate) mod named;
 mod namespace;
@@ -35,11 +36,11 @@ mod sweep;
 mod terminal;
 mod tunnel;
 
+pub use crate::compat::interrupt::leave_first_interrupt;
 pub(crate) use access::is_refused_behind;
 pub use containers::Containers;
 pub(crate) use engine::Expected;
 pub use engine::{Docker, Reach};
 pub use image::DEFAULT_IMAGE;
-pub use interrupt::leave_first_interrupt;
 pub use sweep::sweep;
 pub(crate) use terminal::Terminal;

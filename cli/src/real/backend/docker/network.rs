@@ -7,7 +7,7 @@ use bollard::Docker;
 use bollard::models::{Ipam, IpamConfig, NetworkCreateRequest};
 
 use super::engine::{error_message, is_taken, status};
-use super::interrupt;
+use super::exit_hook;
 use crate::real::backend::owner;
 use crate::real::error::LiveError;
 
@@ -31,7 +31,7 @@ pub struct Network {
 impl Network {
     /// Creates a network on an unused subnet.
     pub async fn make(api: &Docker, run: &str) -> Result<Network, LiveError> {
-        let _guard = interrupt::creation_guard().await;
+        let _guard = exit_hook::creation_guard().await;
         let name = format!("hashslot-{run}");
         let start = std::process::id().wrapping_mul(7);
         let mut why = "all of them are in use".to_owned();

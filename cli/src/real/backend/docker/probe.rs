@@ -8,7 +8,7 @@ use hashslot_core::store::Reply;
 
 use super::engine::Docker;
 use super::pair::{SERVER, base_body, start_error};
-use super::{archive, container, interrupt};
+use super::{archive, container, exit_hook};
 use crate::real::backend::server_binary::{must_form_a_stage, version_in};
 use crate::real::backend::{bus_protection, owner};
 use crate::real::error::{LiveError, LiveResult};
@@ -42,7 +42,7 @@ impl Docker {
             host_config: Some(host),
             ..base_body(self.image())
         };
-        interrupt::register(&run, api);
+        exit_hook::register(&run, api);
         let output = self.run(async {
             let id = container::create(api, &run, &format!("redis-probe-{run}"), body).await?;
             let started = api.start_container(&id, None).await;
@@ -52,7 +52,7 @@ impl Docker {
             started.map_err(|error| start_error(self.image(), program, &error))?;
             Ok(log.unwrap_or_default())
         });
-        interrupt::unregister(&run);
+        exit_hook::unregister(&run);
         output
     }
 

@@ -12,6 +12,7 @@ use tokio::io::AsyncWriteExt;
 use super::container::{self, Exec, Input, Output};
 use super::containers::Containers;
 use super::engine::{Docker, error_message};
+use crate::real::backend::abilities::RedisCliHost;
 use crate::real::error::LiveError;
 
 /// How long the engine may take to report that a program has started or exited.
@@ -20,7 +21,7 @@ const POLL: Duration = Duration::from_millis(10);
 const CTRL_C: &[u8] = b"\x03";
 
 /// A running program. One thread may read while others type.
-pub(crate) struct Terminal {
+pub struct Terminal {
     docker: Docker,
     id: String,
     input: Mutex<Input>,
@@ -29,9 +30,8 @@ pub(crate) struct Terminal {
     echo: Mutex<Vec<u8>>,
 }
 
-impl Containers {
-    /// Starts the image's redis-cli, and waits until it runs.
-    pub(crate) fn start_redis_cli(&mut self, args: &[Bytes]) -> Result<Terminal, LiveError> {
+impl RedisCliHost for Containers {
+    fn start_redis_cli(&mut self, args: &[Bytes]) -> Result<Terminal, LiveError> {
         self.docker.require_redis_cli()?;
         let mut cmd = vec!["redis-cli".to_owned()];
         for arg in args {

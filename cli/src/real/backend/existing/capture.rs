@@ -87,9 +87,7 @@ impl CapturedCluster {
         let mut admin = Admin::new(doors.dialer.clone(), REPLY_TIMEOUT);
         members(&first_view, doors)?.iter().for_each(|node| admin.set_door(node.port, node.place));
         let views = Views::agreed(&mut admin, AGREEMENT_TIMEOUT).map_err(|error| {
-            LiveError::cluster_state(format!(
-                "{error}: fix the cluster first; hashslot doctor {at} says how"
-            ))
+            error.reworded(format!("{error}: fix the cluster first; hashslot doctor {at} says how"))
         })?;
         let mut members = members(&table(connection, at)?, doors)?;
         for node in &mut members {

@@ -1,13 +1,11 @@
-//! The nodes of a cluster as a guest has them: running, and with no access to their machines.
+//! The backend of a guest. It has no ability: a guest reaches the nodes only through Redis commands.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot_core::base::SimDuration;
-use hashslot_core::sim::step::{DiskState, MessageKind, Port};
+use hashslot_core::sim::step::Port;
 
 use super::CapturedCluster;
-use crate::real::backend::{NodeRegistry, Nodes};
-use crate::real::error::{LiveError, LiveResult};
+use crate::real::backend::{Backend, NodeRegistry};
 
 pub struct GuestNodes {
     registry: NodeRegistry,
@@ -17,20 +15,15 @@ pub struct GuestNodes {
 impl GuestNodes {
     pub fn of(captured: &CapturedCluster) -> GuestNodes {
         let mut registry = NodeRegistry::default();
-        captured
-            .members
-            .iter()
-            .for_each(|node| registry.register(node.port, Ipv4Addr::UNSPECIFIED));
+        for node in &captured.members {
+            registry.register(node.port, Ipv4Addr::UNSPECIFIED);
+        }
         GuestNodes { registry, release: captured.release().to_string() }
     }
 }
 
-fn no_access() -> LiveResult {
-    Err(LiveError::unsupported("a guest has no access to the machines of the cluster"))
-}
-
-impl Nodes for GuestNodes {
-    fn roll(&self) -> &NodeRegistry {
+impl Backend for GuestNodes {
+    fn registry(&self) -> &NodeRegistry {
         &self.registry
     }
 
@@ -39,75 +32,7 @@ impl Nodes for GuestNodes {
     }
 
     /// The addresses need not be IPv4, so the cluster's `Translator` has them.
-    fn place(&self, _: Port) -> Option<SocketAddrV4> {
+    fn peer_addr(&self, _: Port) -> Option<SocketAddrV4> {
         None
-    }
-
-    fn pid(&self, _: Port) -> Option<u32> {
-        None
-    }
-
-    fn file(&self, _: Port, _: &str) -> String {
-        String::new()
-    }
-
-    fn log_text(&self, _: Port) -> String {
-        String::new()
-    }
-
-    fn add(&mut self, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn kill(&mut self, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn crash(&mut self, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn restart(&mut self, _: Port, _: DiskState) -> LiveResult {
-        no_access()
-    }
-
-    fn pause(&mut self, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn resume(&mut self, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn cut(&mut self, _: Port, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn heal(&mut self, _: Port, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn heal_all(&mut self) -> LiveResult {
-        no_access()
-    }
-
-    fn slow(&mut self, _: Port, _: Port, _: SimDuration, _: SimDuration) -> LiveResult {
-        no_access()
-    }
-
-    fn lose(&mut self, _: Port, _: Port, _: u8) -> LiveResult {
-        no_access()
-    }
-
-    fn drop_kind(&mut self, _: MessageKind, _: Port, _: Port) -> LiveResult {
-        no_access()
-    }
-
-    fn drop_none(&mut self) -> LiveResult {
-        no_access()
-    }
-
-    fn sever(&mut self, _: Port, _: Port) -> LiveResult {
-        no_access()
     }
 }

@@ -18,7 +18,7 @@ use hashslot_core::base::{Addr, NodeId};
 
 use super::docker::named::{LentContainers, LentNode, NamedContainer, verify};
 use super::docker::{DEFAULT_IMAGE, Docker};
-use crate::real::backend::Nodes;
+use crate::real::backend::Backend;
 use crate::real::error::{LiveError, bail};
 use crate::real::observe::admin::Admin;
 use crate::real::observe::dialer::{ConnectOptions, Dialer, REPLY_TIMEOUT};
@@ -81,7 +81,7 @@ impl ExistingTarget {
         admin
     }
 
-    pub(crate) fn guest_nodes(&self) -> Box<dyn Nodes> {
+    pub(crate) fn guest_nodes(&self) -> Box<dyn Backend> {
         Box::new(GuestNodes::of(&self.captured))
     }
 

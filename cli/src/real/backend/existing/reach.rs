@@ -145,11 +145,17 @@ impl Doors {
                     self.containers.insert(id, container);
                     return Ok(());
                 }
-                Err(error) => errors.push(error.to_string()),
+                Err(error) => errors.push(error),
             }
         }
-        let why = errors.first().map_or("it has no address here: publish its port", String::as_str);
-        bail!(Unreachable, "the container {}: {why}", container.name)
+
+        let name = &container.name;
+        match errors.first() {
+            Some(error) => Err(error.reworded(format!("the container {name}: {error}"))),
+            None => {
+                bail!(Unreachable, "the container {name}: it has no address here: publish its port")
+            }
+        }
     }
 
     /// Finds the other nodes of the first node's `table`. `slots` is its reply to CLUSTER SLOTS.

@@ -11,6 +11,7 @@ use hashslot_core::sim::step::Port;
 use super::Processes;
 use super::loopback::LoopbackSubnet;
 use super::redis_server::SETTINGS;
+use crate::real::backend::abilities::Partitions;
 use crate::real::backend::settings;
 use crate::real::error::{LiveError, LiveResult};
 
@@ -23,7 +24,7 @@ impl Processes {
 
     /// Makes an ended node start at the real address `addr` from now on.
     pub(super) fn relocate(&mut self, port: Port, addr: Addr) -> LiveResult {
-        if self.roll.addr(port) == Some(addr) {
+        if self.registry.addr(port) == Some(addr) {
             return Ok(());
         }
         self.addresses.record_move()?;
@@ -32,15 +33,17 @@ impl Processes {
         file.and_then(|mut file| write!(file, "\n{}", conf_lines(addr))).map_err(|error| {
             LiveError::host(format!("{} cannot be changed: {error}", path.display()))
         })?;
-        self.roll.relocate(port, addr);
+        self.registry.relocate(port, addr);
+
+        // The firewall knows a cut by its addresses, so each is made anew.
         let cuts: Vec<_> = self.cuts.iter().copied().collect();
         self.firewall.heal_all()?;
-        crate::real::backend::Nodes::cut_all(self, &cuts)
+        self.cut(&cuts)
     }
 
     /// Silences the machine of a node that is about to crash.
     pub(super) fn silence_crashed(&mut self, port: Port) -> LiveResult {
-        let ip = self.roll.ip(port)?;
+        let ip = self.registry.ip(port)?;
         self.firewall.silence(ip)?;
         self.addresses.silent.insert(ip);
         self.track_table();
@@ -54,7 +57,7 @@ impl Processes {
 
     /// Silences exactly the addresses that must be silent, but not `starting`.
     pub(super) fn update_silence(&mut self, starting: Option<Ipv4Addr>) -> LiveResult {
-        let silent = self.addresses.to_silence(&self.roll, starting);
+        let silent = self.addresses.to_silence(&self.registry, starting);
         for &ip in self.addresses.silent.difference(&silent) {
             self.firewall.unsilence(ip)?;
         }
@@ -68,7 +71,7 @@ impl Processes {
 
     pub(super) fn set_closed(&mut self, ports: &[(Port, Service)]) -> LiveResult {
         let socket = |&(port, service): &(Port, Service)| {
-            let addr = self.roll.addr(port)?;
+            let addr = self.registry.addr(port)?;
             Some(match service {
                 Service::Client => SocketAddrV4::new(addr.ip, addr.port),
                 Service::Bus => SocketAddrV4::new(addr.ip, addr.bus_port),

@@ -5,6 +5,7 @@
 //! and by the [`Reaper`] if hashslot is killed.
 
 mod addresses;
+mod faults;
 pub(crate) mod loopback;
 pub(crate) mod reaper;
 pub(crate) mod redis_server;
@@ -17,14 +18,16 @@ use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
 use std::{fs, mem};
 
-use hashslot_core::base::{Addr, SimDuration};
-use hashslot_core::node::{Service, Version};
-use hashslot_core::sim::step::{DiskState, MessageKind, Port};
+use hashslot_core::base::Addr;
+use hashslot_core::sim::step::{DiskState, Port};
 
+use super::abilities::{
+    Backend, DataFiles, LocalProcesses, Logs, Partitions, ProcessControl, Provisioning,
+};
 use super::address_table::AddressTable;
 use super::faults::firewall::Firewall;
-use super::faults::links::{LinkEnd, LinkFaults, ProxiedLinks};
-use super::nodes::{CleanupPolicy, NODES_CONF, Nodes, Options};
+use super::faults::links::{LinkFaults, ProxiedLinks};
+use super::options::{CleanupPolicy, NODES_CONF, Options};
 use super::settings;
 use crate::real::backend::{NodeRegistry, ProcessState, ServerBinary};
 use crate::real::error::{LiveError, LiveResult};
@@ -36,7 +39,7 @@ use run_dir::RunDir;
 
 /// The nodes of one cluster, running as child processes.
 pub struct Processes {
-    roll: NodeRegistry,
+    registry: NodeRegistry,
     running: BTreeMap<Port, Process>,
     cuts: BTreeSet<(Port, Port)>,
     paths: ProxiedLinks,
@@ -72,7 +75,7 @@ impl Processes {
         let reaper = Reaper::start(folder.path())
             .map_err(|error| LiveError::host(format!("no shell `sh` can be started: {error}")))?;
         let mut processes = Processes {
-            roll: NodeRegistry::default(),
+            registry: NodeRegistry::default(),
             running: BTreeMap::new(),
             firewall: Firewall::new(subnet.network()),
             cuts: BTreeSet::new(),
@@ -95,10 +98,16 @@ impl Processes {
         Ok(processes)
     }
 
-    fn node_folder(&self, port: Port) -> PathBuf {
+    /// Returns the PID of a node that runs or is paused.
+    pub(crate) fn pid_of(&self, port: Port) -> Option<u32> {
+        self.running.get(&port).map(Process::pid)
+    }
+
+    pub(crate) fn node_folder(&self, port: Port) -> PathBuf {
         self.folder.path().join(port.to_string())
     }
 
+    /// Tells the reaper of the firewall table, which is created on first use.
     fn track_table(&mut self) {
         if let Some(table) = self.firewall.table() {
             self.reaper.table(table);
@@ -111,8 +120,8 @@ impl Processes {
         self.addresses.record_start(port, at);
         self.update_silence(Some(addr.ip))?;
         self.spawn(port, addr)?;
-        self.roll.register(port, addr.ip);
-        self.roll.relocate(port, addr);
+        self.registry.register(port, addr.ip);
+        self.registry.relocate(port, addr);
         Ok(())
     }
 
@@ -128,7 +137,7 @@ impl Processes {
 
     fn await_node(&mut self, port: Port) -> LiveResult {
         let folder = self.node_folder(port);
-        if let Some(place) = self.roll.place(port)
+        if let Some(place) = self.registry.place(port)
             && let Some(process) = self.running.remove(&port)
         {
             self.running.insert(port, process.wait_until_up(&folder, place)?);
@@ -136,8 +145,8 @@ impl Processes {
         Ok(())
     }
 
-    fn end(&mut self, port: Port, standing: ProcessState) {
-        self.roll.set_state(port, standing);
+    fn end(&mut self, port: Port, state: ProcessState) {
+        self.registry.set_state(port, state);
         if let Some(process) = self.running.remove(&port) {
             let pid = process.pid();
             drop(process);
@@ -155,8 +164,8 @@ impl Processes {
         if self.running.get_mut(&port).is_some_and(Process::is_ending) {
             self.end(port, ProcessState::Ended);
         }
-        self.roll.may_restart(port, data)?;
-        let Some(addr) = addr.or(self.roll.addr(port)) else { return Ok(()) };
+        self.registry.may_restart(port, data)?;
+        let Some(addr) = addr.or(self.registry.addr(port)) else { return Ok(()) };
         self.relocate(port, addr)?;
         let folder = self.node_folder(port);
         if data != DiskState::Keep {
@@ -169,89 +178,73 @@ impl Processes {
         self.update_silence(Some(addr.ip))?;
         self.spawn(port, addr)?;
         self.await_node(port)?;
-        self.roll.set_state(port, ProcessState::Running);
+        self.registry.set_state(port, ProcessState::Running);
         Ok(())
     }
 }
 
-impl LinkFaults for Processes {
-    fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError> {
-        self.addresses.record_proxy()?;
-        Ok(LinkEnd { port, ip: self.roll.ip(port)?, namespace: None })
-    }
-
-    fn firewall(&mut self, _: Port) -> Result<&mut Firewall, LiveError> {
-        Ok(&mut self.firewall)
-    }
-
-    fn paths(&mut self) -> &mut ProxiedLinks {
-        &mut self.paths
-    }
-}
-
-impl Nodes for Processes {
-    fn roll(&self) -> &NodeRegistry {
-        &self.roll
+impl Backend for Processes {
+    fn registry(&self) -> &NodeRegistry {
+        &self.registry
     }
 
     fn describe(&self) -> String {
         format!("redis-server {} as processes of this machine", self.program.version())
     }
 
-    fn folder(&self, port: Port) -> Option<PathBuf> {
-        Some(self.node_folder(port))
+    fn process_control(&mut self) -> Result<&mut dyn ProcessControl, LiveError> {
+        Ok(self)
     }
 
-    fn pid(&self, port: Port) -> Option<u32> {
-        self.running.get(&port).map(Process::pid)
+    fn partitions(&mut self) -> Result<&mut dyn Partitions, LiveError> {
+        Ok(self)
     }
 
+    fn data_files(&self) -> Result<&dyn DataFiles, LiveError> {
+        Ok(self)
+    }
+
+    fn logs(&self) -> Result<&dyn Logs, LiveError> {
+        Ok(self)
+    }
+
+    fn link_faults(&mut self) -> Result<&mut dyn LinkFaults, LiveError> {
+        Ok(self)
+    }
+
+    fn provisioning(&mut self) -> Result<&mut dyn Provisioning, LiveError> {
+        Ok(self)
+    }
+
+    fn local_processes(&mut self) -> Result<&mut dyn LocalProcesses, LiveError> {
+        Ok(self)
+    }
+}
+
+impl DataFiles for Processes {
     fn file(&self, port: Port, name: &str) -> String {
         let bytes = fs::read(self.node_folder(port).join(name)).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
+}
 
+impl Logs for Processes {
     fn log_text(&self, port: Port) -> String {
         self.file(port, LOG)
     }
+}
 
-    fn add(&mut self, port: Port) -> LiveResult {
-        self.add_at(port, Addr::loopback(port.number()))
-    }
-
-    fn add_at(&mut self, port: Port, at: Addr) -> LiveResult {
-        self.roll.may_add(port)?;
+impl Provisioning for Processes {
+    fn add(&mut self, port: Port, at: Addr) -> LiveResult {
+        self.registry.may_add(port)?;
         self.launch(port, at)?;
         self.await_node(port)
     }
 
     fn expect_sentinel(&mut self, port: Port) -> LiveResult {
-        self.roll.may_add(port)?;
+        self.registry.may_add(port)?;
         self.options.added_sentinels.push(port);
         Ok(())
-    }
-
-    fn kill(&mut self, port: Port) -> LiveResult {
-        self.roll.may_kill(port)?;
-        self.end(port, ProcessState::Ended);
-        Ok(())
-    }
-
-    fn terminate(&mut self, port: Port) -> LiveResult {
-        self.roll.may_kill(port)?;
-        self.running.get_mut(&port).map_or(Ok(()), Process::terminate)
-    }
-
-    /// Drops the node's packets before killing it, so that peers see no connection reset.
-    fn crash(&mut self, port: Port) -> LiveResult {
-        self.roll.may_crash(port)?;
-        self.silence_crashed(port)?;
-        self.end(port, ProcessState::Crashed);
-        Ok(())
-    }
-
-    fn restart(&mut self, port: Port, data: DiskState) -> LiveResult {
-        self.start_again(port, data, None)
     }
 
     fn restart_at(&mut self, port: Port, data: DiskState, at: Addr) -> LiveResult {
@@ -259,93 +252,8 @@ impl Nodes for Processes {
         self.start_again(port, data, Some(addr))
     }
 
-    fn close_ports(&mut self, ports: &[(Port, Service)]) -> LiveResult {
-        self.set_closed(ports)
-    }
-
     fn vacate(&mut self, ips: &[Ipv4Addr]) -> LiveResult {
         self.set_vacant(ips)
-    }
-
-    fn upgrade(&mut self, port: Port, to: Version) -> LiveResult {
-        self.replace_server(port, to)
-    }
-
-    fn pause(&mut self, port: Port) -> LiveResult {
-        self.roll.may_pause(port)?;
-        self.running.get(&port).map_or(Ok(()), Process::pause)?;
-        self.roll.set_state(port, ProcessState::Paused);
-        Ok(())
-    }
-
-    fn resume(&mut self, port: Port) -> LiveResult {
-        self.roll.may_resume(port)?;
-        self.running.get(&port).map_or(Ok(()), Process::resume)?;
-        self.roll.set_state(port, ProcessState::Running);
-        Ok(())
-    }
-
-    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
-        self.cut_all(&[(from, to)])
-    }
-
-    fn cut_all(&mut self, links: &[(Port, Port)]) -> LiveResult {
-        let ips = |&(from, to): &(Port, Port)| Ok((self.roll.ip(from)?, self.roll.ip(to)?));
-        let pairs: Vec<_> = links.iter().map(ips).collect::<Result<_, LiveError>>()?;
-        self.firewall.cut_all(&pairs)?;
-        self.cuts.extend(links);
-        self.track_table();
-        Ok(())
-    }
-
-    fn heal(&mut self, from: Port, to: Port) -> LiveResult {
-        let (source, sink) = (self.roll.ip(from)?, self.roll.ip(to)?);
-        self.paths.heal(from, to);
-        match self.cuts.remove(&(from, to)) {
-            true => self.firewall.heal(source, sink),
-            false => Ok(()),
-        }
-    }
-
-    fn heal_all(&mut self) -> LiveResult {
-        self.paths.heal_all();
-        self.cuts.clear();
-        self.firewall.heal_all()
-    }
-
-    fn slow(
-        &mut self,
-        from: Port,
-        to: Port,
-        latency: SimDuration,
-        jitter: SimDuration,
-    ) -> LiveResult {
-        let done = self.slow_down(from, to, latency, jitter);
-        self.track_table();
-        done
-    }
-
-    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
-        let done = self.lose_some(from, to, percent);
-        self.track_table();
-        done
-    }
-
-    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
-        let done = self.drop_some(kind, from, to);
-        self.track_table();
-        done
-    }
-
-    fn drop_none(&mut self) -> LiveResult {
-        self.paths.drop_none();
-        Ok(())
-    }
-
-    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
-        let done = self.break_connections(one, other);
-        self.track_table();
-        done
     }
 }
 

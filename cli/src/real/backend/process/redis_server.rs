@@ -137,6 +137,28 @@ impl Process {
         mem::forget(self);
     }
 
+    /// Sets the soft limit of the size of files. `None` restores that of this process.
+    #[cfg(target_os = "linux")]
+    pub(super) fn limit_file_size(&self, bytes: Option<u64>) -> Result<(), LiveError> {
+        use rustix::process::{Resource, Rlimit, getrlimit, prlimit};
+
+        let own = getrlimit(Resource::Fsize);
+        let limit = Rlimit { current: bytes.or(own.current), ..own };
+        match prlimit(Some(Pid::from_child(&self.child)), Resource::Fsize, limit) {
+            Ok(_) => Ok(()),
+            Err(error) => {
+                Err(LiveError::host(format!("the node gets no file size limit: {error}")))
+            }
+        }
+    }
+
+    #[cfg(not(target_os = "linux"))]
+    pub(super) fn limit_file_size(&self, _: Option<u64>) -> Result<(), LiveError> {
+        Err(LiveError::unsupported(
+            "only Linux can fill the disk of a real node: use the simulator",
+        ))
+    }
+
     fn signal(&self, signal: Signal) -> Result<(), LiveError> {
         let sent = kill_process(Pid::from_child(&self.child), signal);
         sent.map_err(|error| {

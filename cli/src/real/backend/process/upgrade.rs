@@ -6,7 +6,8 @@ use hashslot_core::node::Version;
 use hashslot_core::sim::step::{DiskState, Port, Step};
 
 use super::Processes;
-use crate::real::backend::{Nodes, ProcessState, ServerBinary};
+use crate::real::backend::abilities::{Logs, ProcessControl};
+use crate::real::backend::{ProcessState, ServerBinary};
 use crate::real::error::{LiveError, LiveResult};
 
 /// The log line of a server that exits because its files have an unsupported RDB version.
@@ -14,9 +15,9 @@ const UNREADABLE: &str = "Can't handle RDB format version";
 
 impl Processes {
     pub(super) fn replace_server(&mut self, port: Port, to: Version) -> LiveResult {
-        self.roll.ip(port)?;
+        self.registry.ip(port)?;
         let program = ServerBinary::for_upgrade(to, &self.program)?;
-        if self.roll.state(port) == Some(ProcessState::Paused) {
+        if self.registry.state(port) == Some(ProcessState::Paused) {
             return Err(LiveError::invalid(format!("{port} is paused: resume or kill it first")));
         }
         self.shut_down(port)?;

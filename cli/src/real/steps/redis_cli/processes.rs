@@ -14,7 +14,7 @@ use hashslot_core::sim::step::CliCall;
 use super::arguments::{arguments, site_of};
 use super::child::{Answers, Child, Event};
 use super::local::LocalProcess;
-use crate::real::backend::docker::Containers;
+use crate::real::backend::abilities::RedisCliHost;
 use crate::real::backend::process::reaper::Reaper;
 use crate::real::error::{LiveError, LiveResult};
 use crate::real::observe::NameMap;
@@ -53,13 +53,13 @@ struct Running {
 }
 
 impl RedisClis {
-    /// Starts a process, beside `containers` or else on this machine. Returns false if the call has
+    /// Starts a process, on `host` or else on this machine. Returns false if the call has
     /// ended without one.
     pub fn start(
         &mut self,
         call: &CliCall,
         names: &NameMap,
-        containers: Option<&mut Containers>,
+        host: Option<&mut dyn RedisCliHost>,
     ) -> Result<bool, LiveError> {
         let options = call.options().map_err(LiveError::invalid)?;
         if let Some((output, code)) = without_a_node(&options, names) {
@@ -80,8 +80,8 @@ impl RedisClis {
             }
         };
         let args = arguments(&options, names)?;
-        let child = match containers {
-            Some(containers) => Child::new(containers.start_redis_cli(&args)?, answers),
+        let child = match host {
+            Some(host) => Child::new(host.start_redis_cli(&args)?, answers),
             None => self.spawn_local(&args, answers)?,
         };
         self.running.push(Running {

@@ -37,8 +37,8 @@ impl Cluster {
             self.clients.prepare(&name, server, options.auth_command().as_deref());
         }
         let runs_here = self.names.is_routable() && require_local_redis_cli().is_ok();
-        let containers = self.nodes.as_containers().filter(|_| !runs_here);
-        if self.redis_clis.start(call, &self.names, containers)? && !call.is_background {
+        let host = self.backend.redis_cli_host().ok().filter(|_| !runs_here);
+        if self.redis_clis.start(call, &self.names, host)? && !call.is_background {
             let patience = match options.mode {
                 Mode::Cluster(_) => self.silence_max(),
                 _ => Duration::from_micros(self.setup().patience.micros()),
@@ -80,12 +80,9 @@ impl Cluster {
 
     fn silence_max(&self) -> Duration {
         let is_silent = |port| {
-            matches!(
-                self.nodes().standing(port),
-                Some(ProcessState::Paused | ProcessState::Crashed)
-            )
+            matches!(self.state_of(port), Some(ProcessState::Paused | ProcessState::Crashed))
         };
-        match self.nodes().ports().into_iter().any(is_silent) {
+        match self.ports().into_iter().any(is_silent) {
             true => Duration::from_micros(self.setup().patience.micros()),
             false => SILENCE_MAX,
         }
@@ -94,7 +91,7 @@ impl Cluster {
     /// Registers the new IDs if the call has sent CLUSTER RESET.
     fn follow_resets(&mut self, options: &Options) -> LiveResult {
         match options.command().and_then(spec_of).is_some_and(|it| it.name == "cluster|reset") {
-            true => self.nodes().ports().into_iter().try_for_each(|it| self.follow_hard_reset(it)),
+            true => self.ports().into_iter().try_for_each(|it| self.follow_hard_reset(it)),
             false => Ok(()),
         }
     }

@@ -4,14 +4,14 @@ use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use std::time::Duration;
 
-use hashslot_core::base::SimDuration;
-use hashslot_core::sim::step::{DiskState, MessageKind, Port, Step};
+use hashslot_core::sim::step::{DiskState, Port, Step};
 
 use super::holders::Holders;
 use super::identity;
-use super::lent::{LentContainers, VerifiedNode, needs_proxy, unsupported};
+use super::lent::{LentContainers, VerifiedNode};
+use crate::real::backend::abilities::{Backend, DataFiles, Partitions, ProcessControl};
 use crate::real::backend::docker::link_filter::LinkFilter;
-use crate::real::backend::{NODES_CONF, NodeRegistry, Nodes, ProcessState};
+use crate::real::backend::{NODES_CONF, NodeRegistry, ProcessState};
 use crate::real::error::{LiveError, LiveResult};
 
 /// How long a container may take to stop after its server has begun to shut down.
@@ -28,7 +28,7 @@ impl LentContainers {
     }
 
     fn is_up(&self, port: Port) -> bool {
-        matches!(self.roll.state(port), Some(ProcessState::Running | ProcessState::Paused))
+        matches!(self.registry.state(port), Some(ProcessState::Running | ProcessState::Paused))
     }
 
     /// Kills a container, even a paused one, and holds its address.
@@ -41,7 +41,7 @@ impl LentContainers {
             let hint = format!("{} has not stopped: check `docker ps`", member.name);
             return killed.and(Err(LiveError::engine(hint)));
         }
-        self.roll.set_state(port, state);
+        self.registry.set_state(port, state);
         self.holders().hold(&self.node(port)?.member)?;
         self.update_filters()
     }
@@ -50,7 +50,7 @@ impl LentContainers {
     /// its peers keep its links cut until it has one again.
     fn is_blocked(&self, from: Port, to: Port) -> bool {
         self.cuts.contains(&(from, to))
-            || self.roll.state(to) == Some(ProcessState::Crashed)
+            || self.registry.state(to) == Some(ProcessState::Crashed)
             || (!self.is_up(to) && self.cuts.contains(&(to, from)))
     }
 
@@ -61,7 +61,7 @@ impl LentContainers {
     }
 
     fn update_filters(&mut self) -> LiveResult {
-        let senders: Vec<Port> = self.roll.ports().filter(|&port| self.is_up(port)).collect();
+        let senders: Vec<Port> = self.registry.ports().filter(|&port| self.is_up(port)).collect();
         senders.into_iter().try_for_each(|from| self.update_filter(from))
     }
 
@@ -96,52 +96,56 @@ impl LentContainers {
     }
 }
 
-impl Nodes for LentContainers {
-    fn roll(&self) -> &NodeRegistry {
-        &self.roll
+/// The logs stay unread: they are the owner's, and may name their keys.
+impl Backend for LentContainers {
+    fn registry(&self) -> &NodeRegistry {
+        &self.registry
     }
 
     fn describe(&self) -> String {
         format!("{} lent containers", self.nodes.len())
     }
 
-    fn door(&self, port: Port) -> Option<SocketAddrV4> {
+    fn dial_addr(&self, port: Port) -> Option<SocketAddrV4> {
         match self.nodes.get(&port)?.door {
             SocketAddr::V4(door) => Some(door),
             SocketAddr::V6(_) => None,
         }
     }
 
-    fn pid(&self, _: Port) -> Option<u32> {
-        None
+    fn process_control(&mut self) -> Result<&mut dyn ProcessControl, LiveError> {
+        Ok(self)
     }
 
+    fn partitions(&mut self) -> Result<&mut dyn Partitions, LiveError> {
+        Ok(self)
+    }
+
+    fn data_files(&self) -> Result<&dyn DataFiles, LiveError> {
+        Ok(self)
+    }
+}
+
+impl DataFiles for LentContainers {
     /// Reads only nodes.conf. The other files are the owner's.
     fn file(&self, port: Port, name: &str) -> String {
         let node = self.nodes.get(&port).filter(|_| name == NODES_CONF);
         node.and_then(|node| identity::read(&self.docker, &node.member.id, &node.nodes_conf))
             .unwrap_or_default()
     }
+}
 
-    /// Always empty: the log is the owner's, and may name their keys.
-    fn log_text(&self, _: Port) -> String {
-        String::new()
-    }
-
-    fn add(&mut self, _: Port) -> LiveResult {
-        Err(unsupported("gets no new node"))
-    }
-
+impl ProcessControl for LentContainers {
     fn kill(&mut self, port: Port) -> LiveResult {
         self.supports(&Step::Kill(port))?;
-        self.roll.may_kill(port)?;
+        self.registry.may_kill(port)?;
         self.stop(port, ProcessState::Ended)
     }
 
     /// Waits briefly for the exit, in order to hold the address.
     fn terminate(&mut self, port: Port) -> LiveResult {
         self.supports(&Step::Terminate(port))?;
-        self.roll.may_kill(port)?;
+        self.registry.may_kill(port)?;
         let member = &self.node(port)?.member;
         member.signal(&self.docker, "SIGTERM")?;
         match member.exits_within(&self.docker, EXIT_TIMEOUT)? {
@@ -158,14 +162,14 @@ impl Nodes for LentContainers {
     fn crash_all(&mut self, ports: &[Port]) -> LiveResult {
         for &port in ports {
             self.supports(&Step::Crash(port))?;
-            self.roll.may_crash(port)?;
+            self.registry.may_crash(port)?;
         }
-        self.attach_filters(&self.ports())?;
+        self.attach_filters(&Vec::from_iter(self.registry.ports()))?;
         for &port in ports {
             if self.is_up(port) {
                 self.block(port, self.peer_ips(port, |_| true))?;
             }
-            self.roll.set_state(port, ProcessState::Crashed);
+            self.registry.set_state(port, ProcessState::Crashed);
         }
         self.update_filters()?;
         ports.iter().try_for_each(|&port| self.stop(port, ProcessState::Crashed))
@@ -175,42 +179,44 @@ impl Nodes for LentContainers {
         self.supports(&Step::Restart { node: port, data })?;
         let member = self.node(port)?.member.clone();
         if self.is_up(port) && member.exits_within(&self.docker, EXIT_TIMEOUT)? {
-            self.roll.set_state(port, ProcessState::Ended);
+            self.registry.set_state(port, ProcessState::Ended);
         }
-        self.roll.may_restart(port, data)?;
+        self.registry.may_restart(port, data)?;
+
         // The container gets a new network namespace, and its machine is no longer silent.
         let node = self.node_mut(port);
         (node.filter, node.blocked) = (None, BTreeSet::new());
         self.holders().release(&member)?;
-        self.roll.set_state(port, ProcessState::Ended);
+        self.registry.set_state(port, ProcessState::Ended);
         self.update_filters()?;
+
         member.start(&self.docker)?;
         self.node_mut(port).door = member.await_answer(&self.docker)?;
-        self.roll.set_state(port, ProcessState::Running);
+        self.registry.set_state(port, ProcessState::Running);
         member.check_addresses(&self.docker)?;
+
+        // Its own filter comes first. Until then, its peers keep its cut links cut.
         self.update_filter(port)?;
         self.update_filters()
     }
 
     fn pause(&mut self, port: Port) -> LiveResult {
-        self.roll.may_pause(port)?;
+        self.registry.may_pause(port)?;
         self.node(port)?.member.pause(&self.docker)?;
-        self.roll.set_state(port, ProcessState::Paused);
+        self.registry.set_state(port, ProcessState::Paused);
         Ok(())
     }
 
     fn resume(&mut self, port: Port) -> LiveResult {
-        self.roll.may_resume(port)?;
+        self.registry.may_resume(port)?;
         self.node(port)?.member.unpause(&self.docker)?;
-        self.roll.set_state(port, ProcessState::Running);
+        self.registry.set_state(port, ProcessState::Running);
         Ok(())
     }
+}
 
-    fn cut(&mut self, from: Port, to: Port) -> LiveResult {
-        self.cut_all(&[(from, to)])
-    }
-
-    fn cut_all(&mut self, links: &[(Port, Port)]) -> LiveResult {
+impl Partitions for LentContainers {
+    fn cut(&mut self, links: &[(Port, Port)]) -> LiveResult {
         links.iter().try_for_each(|&(from, to)| self.check_link(from, to))?;
         self.attach_filters(&links.iter().flat_map(|&(from, to)| [from, to]).collect::<Vec<_>>())?;
         self.cuts.extend(links);
@@ -226,25 +232,5 @@ impl Nodes for LentContainers {
     fn heal_all(&mut self) -> LiveResult {
         self.cuts.clear();
         self.update_filters()
-    }
-
-    fn slow(&mut self, _: Port, _: Port, _: SimDuration, _: SimDuration) -> LiveResult {
-        Err(needs_proxy())
-    }
-
-    fn lose(&mut self, _: Port, _: Port, _: u8) -> LiveResult {
-        Err(needs_proxy())
-    }
-
-    fn drop_kind(&mut self, _: MessageKind, _: Port, _: Port) -> LiveResult {
-        Err(needs_proxy())
-    }
-
-    fn drop_none(&mut self) -> LiveResult {
-        Ok(())
-    }
-
-    fn sever(&mut self, _: Port, _: Port) -> LiveResult {
-        Err(needs_proxy())
     }
 }

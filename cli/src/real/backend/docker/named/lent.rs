@@ -38,7 +38,7 @@ pub struct LentNode {
 pub struct LentContainers {
     pub(super) docker: Docker,
     pub(super) run: String,
-    pub(super) roll: NodeRegistry,
+    pub(super) registry: NodeRegistry,
     pub(super) nodes: BTreeMap<Port, VerifiedNode>,
     /// The cut links, as sender and receiver.
     pub(super) cuts: BTreeSet<(Port, Port)>,
@@ -94,7 +94,7 @@ impl LentContainers {
     pub fn open(nodes: Vec<LentNode>) -> Result<LentContainers, LiveError> {
         let docker = Docker::connect(DEFAULT_IMAGE)?;
         let all = list(&docker, &[])?;
-        let mut roll = NodeRegistry::default();
+        let mut registry = NodeRegistry::default();
         let mut verified = BTreeMap::<Port, VerifiedNode>::new();
         for node in nodes {
             let mut members = verified.values().map(|known| &known.member);
@@ -105,13 +105,13 @@ impl LentContainers {
                     node.container.name
                 )));
             }
-            roll.may_add(node.port)?;
-            roll.register(node.port, node.addr.ip);
-            roll.relocate(node.port, node.addr);
+            registry.may_add(node.port)?;
+            registry.register(node.port, node.addr.ip);
+            registry.relocate(node.port, node.addr);
             verified.insert(node.port, VerifiedNode::new(&docker, node, &all)?);
         }
         let (run, cuts) = (owner::new_run(), BTreeSet::new());
-        Ok(LentContainers { docker, run, roll, nodes: verified, cuts })
+        Ok(LentContainers { docker, run, registry, nodes: verified, cuts })
     }
 
     /// Starts the helpers that `steps` need, so that no cut has to wait for them. If no step cuts,
@@ -138,7 +138,9 @@ impl LentContainers {
             Step::Kill(node) | Step::Restart { node, data: DiskState::Keep } => {
                 self.check(*node, Restrictions::against_kill)
             }
-            Step::Restart { .. } => Err(unsupported("loses no file")),
+            Step::Restart { .. } => {
+                Err(LiveError::refused("a lent cluster loses no file: use --on docker"))
+            }
             Step::Terminate(node) => self.check(*node, Restrictions::against_shutdown),
             Step::Pause(node) | Step::Resume(node) => self.node(*node).map(drop),
             // Any other node may have been placed on the same machine.
@@ -162,13 +164,15 @@ impl LentContainers {
             Step::Cut { .. } | Step::Heal(Some(_)) => {
                 Err(LiveError::unsupported("`outside` works only in the simulator: name two nodes"))
             }
-            Step::Slow { .. } | Step::Drop { .. } => Err(needs_proxy()),
+            Step::Slow { .. } | Step::Drop { .. } => Err(LiveError::unsupported(
+                "the links of a lent cluster can only be cut: use --on processes",
+            )),
             _ => Ok(()),
         }
     }
 
     pub(super) fn node(&self, port: Port) -> Result<&VerifiedNode, LiveError> {
-        self.roll.ip(port).map(|_| &self.nodes[&port])
+        self.registry.ip(port).map(|_| &self.nodes[&port])
     }
 
     pub(super) fn check_link(&self, from: Port, to: Port) -> LiveResult {
@@ -188,12 +192,12 @@ impl LentContainers {
     }
 
     fn check_all_links(&self) -> LiveResult {
-        let ports = || self.roll.ports();
+        let ports = || self.registry.ports();
         ports().try_for_each(|from| ports().try_for_each(|to| self.check_link(from, to)))
     }
 
     fn check_crash(&self) -> LiveResult {
-        self.roll.ports().try_for_each(|port| self.check(port, Restrictions::against_kill))?;
+        self.registry.ports().try_for_each(|port| self.check(port, Restrictions::against_kill))?;
         self.check_all_links()
     }
 
@@ -206,12 +210,4 @@ impl LentContainers {
             None => Ok(()),
         }
     }
-}
-
-pub(super) fn unsupported(limit: &str) -> LiveError {
-    LiveError::refused(format!("a lent cluster {limit}: use --on docker"))
-}
-
-pub(super) fn needs_proxy() -> LiveError {
-    LiveError::unsupported("the links of a lent cluster can only be cut: use --on processes")
 }

@@ -56,8 +56,9 @@ pub struct ProxiedLinks {
     redirected: BTreeSet<(Port, Port)>,
 }
 
-/// A backend whose links can be redirected through proxies to inject faults.
+/// Delays and filters links. A backend implements the first three methods, and gets the faults.
 pub trait LinkFaults {
+    /// Returns where a node is, for a proxy that is about to stand in for it.
     fn end(&mut self, port: Port) -> Result<LinkEnd, LiveError>;
 
     /// Returns the firewall of the node's network namespace.
@@ -66,7 +67,7 @@ pub trait LinkFaults {
     fn paths(&mut self) -> &mut ProxiedLinks;
 
     /// Delays traffic from `from` to `to` by `latency`, plus a random time of up to `jitter`.
-    fn slow_down(
+    fn slow(
         &mut self,
         from: Port,
         to: Port,
@@ -80,7 +81,7 @@ pub trait LinkFaults {
 
     /// Loses and retransmits `percent` percent of the chunks from `from` to `to`. Fails for 100 or
     /// more.
-    fn lose_some(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
+    fn lose(&mut self, from: Port, to: Port, percent: u8) -> LiveResult {
         if percent >= 100 {
             return Err(LiveError::invalid(
                 "a path that loses all is cut: lose at most 99 of a hundred",
@@ -92,7 +93,7 @@ pub trait LinkFaults {
     }
 
     /// Drops the bus messages of one type from `from` to `to`. Fails for the replication stream.
-    fn drop_some(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
+    fn drop_kind(&mut self, kind: MessageKind, from: Port, to: Port) -> LiveResult {
         let Some(number) = packet_type(kind) else {
             return Err(LiveError::unsupported(
                 "on real nodes, you can drop only messages of the bus",
@@ -103,8 +104,13 @@ pub trait LinkFaults {
         Ok(())
     }
 
+    /// Stops dropping bus messages on all links.
+    fn drop_none(&mut self) {
+        self.paths().conditions.drop_none();
+    }
+
     /// Resets all connections between two nodes, each on its next packet.
-    fn break_connections(&mut self, one: Port, other: Port) -> LiveResult {
+    fn sever(&mut self, one: Port, other: Port) -> LiveResult {
         let (first, second) = (self.end(one)?, self.end(other)?);
         let mut found = tuples::between(&first, &second)?;
         if first.namespace != second.namespace {
@@ -127,7 +133,7 @@ pub trait LinkFaults {
         }
         self.lead(one, other)?;
         self.lead(other, one)?;
-        self.break_connections(one, other)?;
+        self.sever(one, other)?;
         self.paths().redirected.insert(pair);
         Ok(())
     }
@@ -165,10 +171,5 @@ impl ProxiedLinks {
     /// Removes latency and loss from all links. Message type filters stay.
     pub fn heal_all(&self) {
         self.conditions.heal_all();
-    }
-
-    /// Clears the message type filters of all links.
-    pub fn drop_none(&self) {
-        self.conditions.drop_none();
     }
 }
