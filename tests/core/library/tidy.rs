@@ -278,6 +278,51 @@ fn modules_do_not_depend_on_higher_layers() {
     }
 }
 
+/// The modules of the adapter, from the lowest layer to the highest.
+const ADAPTER_LAYERS: [&str; 8] =
+    ["error", "stop", "observe", "backend", "poll", "plan", "steps", "diff"];
+
+/// An import from the adapter's facade would hide its layer, so it counts as a violation too.
+#[test]
+fn the_adapter_imports_in_one_direction() {
+    const ROOT: &str = "cli/src/real/";
+    for (height, layer) in ADAPTER_LAYERS.into_iter().enumerate() {
+        let is_in_layer = |file: &File| file.is_in(&format!("{ROOT}{layer}"));
+        assert!(files().iter().any(is_in_layer), "{layer} is gone");
+
+        nothing(|file| {
+            if !is_in_layer(file) || file.is_test() {
+                return Vec::new();
+            }
+            let allowed = &ADAPTER_LAYERS[..=height];
+            let paths = file.code().split("crate::real::").skip(1);
+            let heads = paths.flat_map(|path| path.split([':', ';', ']', ')', '`']).next());
+            let mut found: Vec<String> = heads
+                .filter(|head| !allowed.contains(head))
+                .map(|head| format!("{} may not use `{head}`", file.path))
+                .collect();
+
+            // Enough `super::` would leave the layer without naming the next.
+            let depth = file.path[ROOT.len()..].trim_end_matches("/mod.rs").split('/').count();
+            if depth > 1 && file.code().contains(&"super::".repeat(depth)) {
+                found.push(format!("{}: name the layer, not `super`", file.path));
+            }
+            found
+        });
+    }
+}
+
+#[test]
+fn one_file_handles_signals() {
+    const HANDLERS: [&str; 4] = ["tokio::signal", "signal_hook", "ctrlc", "sigaction"];
+    let installs_handler = |file: &File| {
+        file.is_in("cli/src/") && HANDLERS.iter().any(|name| file.text.contains(name))
+    };
+    let files = files();
+    let found = files.iter().filter(|file| installs_handler(file)).map(|file| &file.path[..]);
+    assert_eq!(found.collect::<Vec<_>>(), ["cli/src/signals.rs"]);
+}
+
 #[test]
 fn a_node_only_composes_its_parts() {
     let files = files();
