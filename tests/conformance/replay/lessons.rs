@@ -2,7 +2,8 @@
 //!
 //! In containers, every level and lesson is tried, in the stand-in for Docker Desktop. Processes
 //! play every other lesson, and those that choose their addresses or cannot play in containers; all
-//! if `HASHSLOT_SCRIPTS` is set, as by `make soak`. `SCRIPT=02-,10-` selects by file names.
+//! if `HASHSLOT_SCRIPTS` is set, as by `make soak`. A user without root plays them all.
+//! `SCRIPT=02-,10-` selects by file names.
 //!
 //! A few run concurrently on each target, since they mostly wait. A lesson that differs is retried
 //! once, alone, and must then be equal: a busy machine may miss a deadline, but a wrong rule
@@ -18,9 +19,10 @@ use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
 use hashslot_core::lesson::FrontMatter;
 use hashslot_tests::binary;
 use hashslot_tests::live::engine::{HELPER_IMAGE, HELPER_VAR, docker, image};
-use hashslot_tests::live::stand_in::StandIn;
+use hashslot_tests::live::stand_in::{Engine, StandIn};
 use hashslot_tests::live::{can_partition, needs_newer_server, program};
 use hashslot_tests::real::version;
+use hashslot_tests::report::skip;
 use hashslot_tests::retry::retry;
 use serde_json::Value;
 
@@ -32,7 +34,11 @@ const CONCURRENCY: usize = 3;
 
 /// Replays the lesson that `name` selects: a built-in one, or a file.
 fn replay(name: &str, on: TargetKind) -> Value {
-    let mut command = Command::new(binary());
+    replay_with(Command::new(binary()), name, on)
+}
+
+/// Like [`replay`], with a command that starts the program.
+fn replay_with(mut command: Command, name: &str, on: TargetKind) -> Value {
     command.args(["replay", name, "--fast", "--report", "json", "--on", on.name()]);
     let builtin = BUILTIN_LESSONS.iter().find(|lesson| lesson.id == name);
     let newer = builtin.filter(|lesson| needs_newer_server(lesson));
@@ -51,10 +57,14 @@ fn replay(name: &str, on: TargetKind) -> Value {
 
 /// Returns the report of an equal run, or else what differs in the second one.
 fn replay_equal(name: &str, on: TargetKind) -> Result<Value, String> {
-    retry(&format!("{name} on {on}"), 2, || match replay(name, on) {
-        report if report["outcome"] == "equal" => Ok(report),
-        report => Err(format!("{}\n{report:#}", report["differences"][0])),
-    })
+    retry(&format!("{name} on {on}"), 2, || if_equal(replay(name, on)))
+}
+
+fn if_equal(report: Value) -> Result<Value, String> {
+    if report["outcome"] == "equal" {
+        return Ok(report);
+    }
+    Err(format!("{}\n{report:#}", report["differences"][0]))
 }
 
 /// Whether `SCRIPT`, if it is set, selects a lesson.
@@ -138,13 +148,43 @@ fn replay_on_laptop(laptop: &StandIn, lesson: &BuiltinLesson) -> Result<(), Stri
 }
 
 /// Level 9 has a client beside a node, and level 11 a workload: real nodes have neither.
+fn levels_on_processes() -> Vec<&'static str> {
+    let levels = BUILTIN_LEVELS.iter().filter(|level| ![9, 11].contains(&level.number()));
+    levels.filter(|level| is_selected(level)).map(|level| level.id).collect()
+}
+
 #[test]
 fn the_solutions_of_levels_are_equal_on_processes() {
     let Some(_) = program() else { return };
-    let levels = BUILTIN_LEVELS
-        .iter()
-        .filter(|level| ![9, 11].contains(&level.number()) && is_selected(level));
-    assert_all_equal(&levels.map(|level| level.id).collect::<Vec<_>>(), TargetKind::Processes);
+    assert_all_equal(&levels_on_processes(), TargetKind::Processes);
+}
+
+/// Most users have no root, and a limit of 1,024 open files, of which Redis writes in its log.
+#[test]
+fn all_levels_and_lessons_are_equal_on_processes_without_root() {
+    let (Some(_), true) = (program(), can_partition()) else { return };
+    let Some(laptop) = StandIn::with(Engine::Missing) else { return };
+    if !laptop.command("unshare").args(["-rn", "true"]).status().unwrap().success() {
+        return skip("this kernel gives user namespaces only to root");
+    }
+
+    let lessons = BUILTIN_LESSONS.iter().rev().filter(|lesson| is_selected(lesson));
+    let playable = lessons.filter(|lesson| can_play(lesson.source, TargetKind::Processes));
+    let names = playable.map(|lesson| lesson.id).chain(levels_on_processes());
+    // Redis raises a soft limit, and lowers `maxclients` under a hard one, with other log lines.
+    let runs: Vec<_> = names.zip(["--nofile=1024:", "--nofile=1024:1024"].iter().cycle()).collect();
+
+    let verdicts = parallel::map(&runs, CONCURRENCY, |&(name, limit)| {
+        let verdict = retry(&format!("{name} without root"), 2, || {
+            let mut command = laptop.command("prlimit");
+            command.args([limit, "./hashslot"]);
+            if_equal(replay_with(command, name, TargetKind::Processes))
+        });
+        println!("{name}: {}", if verdict.is_ok() { "equal" } else { "not equal" });
+        verdict.map_err(|report| format!("{name}: {report}"))
+    });
+    let wrong: Vec<String> = verdicts.into_iter().filter_map(Result::err).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }
 
 /// These texts have no addresses of their own, unlike today's.
