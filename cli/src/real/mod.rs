@@ -29,8 +29,9 @@
 //! 3. In `plan/support.rs`, say what the step needs, so that the other backends refuse it early.
 //!
 //! A user's cluster refuses the step until the allow-list in `plan/effect.rs` gives it an effect.
-//! `plan/access.rs` then decides by that effect whether a guest may have it, or only a lent cluster.
-//! Whatever it changes there needs a record in the journal, and a way back in `steps/undo`.
+//! `plan/access.rs` then decides by that effect whether a guest may have it, or only a lent
+//! cluster. Whatever it changes there needs a record in the journal, and a way back in
+//! `steps/undo`.
 //!
 //! [`Step`]: hashslot_core::sim::step::Step
 

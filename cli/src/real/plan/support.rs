@@ -1,4 +1,7 @@
-//! The backend capabilities that steps require, and their availability on this machine.
+//! What each step needs of our own nodes, and whether a target offers it on this machine.
+//!
+//! No node runs yet, so there is no backend to ask for an ability. An ability can also depend on
+//! the machine: processes have partitions only where nftables works.
 
 use std::os::unix::process::CommandExt;
 use std::process::Command;

@@ -118,7 +118,8 @@ fn require_healthy(row: &NodeEntry, at: SocketAddr) -> LiveResult {
     ensure!(
         !row.is_unhealthy(),
         ClusterState,
-        "{at} has marked {address} as {flags}: fix the cluster first (hashslot doctor {at} says how)"
+        "{at} has marked {address} as {flags}: fix the cluster first (hashslot doctor {at} says \
+         how)"
     );
     ensure!(
         row.moving.is_empty(),

@@ -1,4 +1,4 @@
-//! The backend of a guest. It has no ability: a guest reaches the nodes only through Redis commands.
+//! The backend of a guest. It has no ability: a guest can only send Redis commands.
 
 use std::net::{Ipv4Addr, SocketAddrV4};
 

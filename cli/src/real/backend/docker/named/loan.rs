@@ -122,7 +122,7 @@ impl Loan {
         filters.iter_mut().try_for_each(|filter| filter.drop_packets_to(&BTreeSet::new()))
     }
 
-    /// Starts a container, at a new address if its own is lost: its peers learn that from its pings.
+    /// Starts a container, at a new address if its own is lost: peers learn that from its pings.
     fn start(&self, docker: &Docker, member: &Member) -> LiveResult {
         let holders = Holders { docker, run: &self.run };
         for _ in 0..ATTEMPTS {

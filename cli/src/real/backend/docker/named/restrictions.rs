@@ -49,8 +49,8 @@ impl Restrictions {
         Some(reason.to_owned())
     }
 
-    /// For SIGTERM and SHUTDOWN. A restart policy is no obstacle to `docker kill`, which suspends it
-    /// until the next start, but it would undo an exit of the server's own.
+    /// For SIGTERM and SHUTDOWN. A restart policy is no obstacle to `docker kill`, which suspends
+    /// it until the next start, but it would undo an exit of the server's own.
     pub fn against_shutdown(&self) -> Option<String> {
         use RestartPolicyNameEnum::{ALWAYS, UNLESS_STOPPED};
         let policy = self.container.host.restart_policy.as_ref().and_then(|policy| policy.name);
