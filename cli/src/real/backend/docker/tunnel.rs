@@ -18,9 +18,13 @@ use crate::real::error::LiveError;
 
 /// Reads an address, connects, and copies both ways until either side closes. Some builds of `nc`
 /// would wait for both, so `dd` copies.
+///
+/// `nc -e` replaces stdin and stdout with the socket, so ours are kept as descriptors 8 and 9.
+/// Lower ones are not safe: a BusyBox with `NC_110_COMPAT`, such as the official image, reserves 3
+/// for its socket and 4 for its log (`networking/nc_bloaty.c`). A shell need not support higher ones.
 const RELAY: &str = "read -r ip port && exec nc $ip $port -e \
-                     sh -c '{ dd bs=64k <&3; kill $$; } 4>&- & exec dd bs=64k >&4' \
-                     3<&0 4>&1 2>/dev/null";
+                     sh -c '{ dd bs=64k <&8; kill $$; } 9>&- & exec dd bs=64k >&9' \
+                     8<&0 9>&1 2>/dev/null";
 /// How many relays are started ahead, since each takes the engine a noticeable time.
 const SPARE_RELAYS: usize = 8;
 
@@ -103,7 +107,39 @@ async fn forward(mut client: TcpStream, mut relay: Exec, to: SocketAddrV4) -> io
 }
 
 fn failure(error: io::Error) -> LiveError {
-    LiveError::unreachable(format!(
+    LiveError::host(format!(
         "hashslot cannot open a tunnel to the containers ({error}): run it on the engine's machine"
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{BufRead, BufReader, Write};
+    use std::process::{self, Command, Stdio};
+    use std::{env, fs};
+
+    use super::RELAY;
+
+    /// Stands in for `nc IP PORT -e PROGRAM...` with `NC_110_COMPAT`: it overwrites descriptors 3
+    /// and 4. Its socket is a FIFO, which acts as a server that echoes.
+    const NC: &str = r#"shift 3; exec 3<>"$FIFO" 4>/dev/null; exec "$@" <&3 >&3 3>&-"#;
+
+    #[test]
+    fn the_relay_works_with_an_nc_that_takes_the_low_descriptors() {
+        let fifo = env::temp_dir().join(format!("hashslot-relay-{}", process::id()));
+        assert!(Command::new("mkfifo").arg(&fifo).status().unwrap().success());
+        let script = RELAY.replace("exec nc", r#"exec sh -c "$NC" nc"#);
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &script]).env("NC", NC).env("FIFO", &fifo);
+        let mut relay = shell.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+
+        relay.stdin.as_mut().unwrap().write_all(b"192.0.2.1 7000\nPING\n").unwrap();
+        let mut echo = String::new();
+        BufReader::new(relay.stdout.take().unwrap()).read_line(&mut echo).unwrap();
+
+        // Waiting closes its stdin, which must end it.
+        relay.wait().unwrap();
+        fs::remove_file(fifo).unwrap();
+        assert_eq!(echo, "PING\n");
+    }
 }
