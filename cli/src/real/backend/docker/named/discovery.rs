@@ -6,15 +6,18 @@ use std::net::SocketAddr;
 use bollard::models::ContainerSummary;
 
 use super::doors::{self, Door};
-use super::inspection::{Inspection, label, list, name_of};
+use super::inspection::{Inspection, label, list, name_of, paused};
 use super::server::{Server, servers_in};
 use crate::real::backend::docker::{DEFAULT_IMAGE, Docker};
-use crate::real::error::{LiveError, ensure};
+use crate::real::error::{LiveError, bail, ensure};
 
 const PROJECT: &str = "com.docker.compose.project";
 /// `False` on the containers of `compose up`. Unlike [`PROJECT`], it is not on images that Compose
 /// has built, whose labels any container inherits.
 const ONE_OFF: &str = "com.docker.compose.oneoff";
+/// podman-compose sets this label on its containers, and never [`ONE_OFF`].
+const PODMAN_PROJECT: &str = "io.podman.compose.project";
+pub(super) const SERVICE: &str = "com.docker.compose.service";
 
 /// The containers of a cluster, as the user names them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -51,26 +54,33 @@ impl NamedContainer {
         servers: &[Server],
     ) -> Result<NamedContainer, LiveError> {
         let name = container.name.clone();
-        let refuse = |why: String| Err(LiveError::invalid(format!("the container {name} {why}")));
+        ensure!(
+            container.is_running(),
+            ClusterState,
+            "the container {name} is not running: start it with `docker start {name}`"
+        );
+
         let server = match servers {
-            _ if !container.is_running() => {
-                return refuse(format!("is not running: start it with `docker start {name}`"));
-            }
             [server] => server.clone(),
-            [] => return refuse("runs no Redis or Valkey server: name only the nodes".into()),
-            _ => {
-                let advice = "name their addresses instead, as in HOST:PORT,HOST:PORT";
-                return refuse(format!("runs {} servers: {advice}", servers.len()));
-            }
+            [] => bail!(
+                Invalid,
+                "the container {name} runs no Redis or Valkey server: name only the nodes"
+            ),
+            _ => bail!(
+                Unsupported,
+                "the container {name} runs {} servers: name their addresses instead, as in \
+                 HOST:PORT,HOST:PORT",
+                servers.len()
+            ),
         };
+
         let candidates = doors::of(docker, container, server.port)?;
-        if candidates.is_empty() {
-            return refuse(
-                "cannot be reached from this machine: publish its client port (`ports:` in \
-                 Compose, `-p` in `docker run`)"
-                    .into(),
-            );
-        }
+        ensure!(
+            !candidates.is_empty(),
+            Unreachable,
+            "the container {name} cannot be reached from this machine: publish its client port \
+             (`ports:` in Compose, `-p` in `docker run`)"
+        );
         let doors = candidates.iter().map(|door| door.addr).collect();
         Ok(NamedContainer { name, doors, id: container.id.clone(), server, candidates })
     }
@@ -91,12 +101,9 @@ pub fn find(names: &ContainerNames) -> Result<Vec<NamedContainer>, LiveError> {
         let container = Inspection::of(&docker, summary.id.as_deref().unwrap_or_default())?;
         let servers = servers_in(&docker, &container)?;
         if names.includes(&servers) {
-            let name = &container.name;
-            ensure!(
-                !container.is_paused(),
-                Invalid,
-                "the container {name} is paused: resume it with `docker unpause {name}`"
-            );
+            if container.is_paused() {
+                return Err(paused(&container));
+            }
             found.push(NamedContainer::new(&docker, &container, &servers)?);
         }
     }
@@ -107,7 +114,7 @@ pub fn find(names: &ContainerNames) -> Result<Vec<NamedContainer>, LiveError> {
 }
 
 pub(super) fn no_server(project: &str) -> LiveError {
-    LiveError::invalid(format!(
+    LiveError::cluster_state(format!(
         "the Compose project {project} runs no Redis or Valkey server in cluster mode: start its \
          nodes with `docker compose up -d`"
     ))
@@ -139,8 +146,22 @@ pub(super) fn select<'a>(
     }
 }
 
+/// Returns the project whose `compose up` has made this container.
 pub(super) fn project_of(container: &ContainerSummary) -> Option<&str> {
-    label(container, PROJECT).filter(|_| label(container, ONE_OFF) == Some("False"))
+    match label(container, ONE_OFF) {
+        Some("False") => label(container, PROJECT),
+        Some(_) => None,
+        None if is_podman_one_off(container) => None,
+        None => label(container, PODMAN_PROJECT),
+    }
+}
+
+/// Whether `podman-compose run` has made the container. It has all the labels of its service, so
+/// only its name tells: `PROJECT_SERVICE_tmp123`, or the same with hyphens.
+fn is_podman_one_off(container: &ContainerSummary) -> bool {
+    let Some(service) = label(container, SERVICE) else { return false };
+    let stem = name_of(container).trim_end_matches(|c: char| c.is_ascii_digit());
+    ["_tmp", "-tmp"].iter().any(|suffix| stem.ends_with(&format!("{service}{suffix}")))
 }
 
 fn unknown_project(project: &str, all: &[ContainerSummary]) -> LiveError {
@@ -167,6 +188,7 @@ mod tests {
             {"Id": "abc2", "Names": ["/redis-1"], "Labels": service("shop")},
             {"Id": "abc3", "Names": ["/redis-10"], "Labels": service("shop-2")},
             {"Id": "abc4", "Names": ["/same-image"], "Labels": {PROJECT: "shop"}},
+            {"Id": "abc5", "Names": ["/run"], "Labels": {PROJECT: "shop", ONE_OFF: "True"}},
         ]);
         let all: Vec<ContainerSummary> = serde_json::from_value(all).unwrap();
         let found = select(names, &all).map_err(|error| error.to_string())?;
@@ -189,5 +211,16 @@ mod tests {
         let project = |name: &str| selected(&ContainerNames::Project(name.to_owned()));
         assert_eq!(project("shop").unwrap(), "redis-1,redis-2");
         assert!(project("sho").unwrap_err().ends_with("one of these: shop, shop-2"));
+    }
+
+    #[test]
+    fn podman_compose_has_no_label_for_one_off_containers() {
+        let labels = json!({PROJECT: "shop", PODMAN_PROJECT: "shop", SERVICE: "redis"});
+        let is_member = |name: &str| {
+            let container = serde_json::from_value(json!({"Names": [name], "Labels": labels}));
+            project_of(&container.unwrap()) == Some("shop")
+        };
+        assert_eq!(["/shop_redis_1", "/shop-redis-1", "/own_tmp1"].map(is_member), [true; 3]);
+        assert_eq!(["/shop_redis_tmp4711", "/shop-redis-tmp8"].map(is_member), [false; 2]);
     }
 }

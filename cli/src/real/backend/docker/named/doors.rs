@@ -53,7 +53,7 @@ fn engine_ip(address: &str) -> Result<IpAddr, LiveError> {
     let Some(("tcp" | "http", rest)) = address.split_once("://") else { return Ok(local) };
     let endpoint = Endpoint::parse(rest.trim_end_matches('/'));
     endpoint.and_then(|endpoint| Some(endpoint.resolve(local).ok()?.ip())).ok_or_else(|| {
-        LiveError::unreachable(format!(
+        LiveError::engine(format!(
             "{address} cannot be resolved: set DOCKER_HOST to tcp://HOST:PORT"
         ))
     })

@@ -71,7 +71,9 @@ impl Inspection {
 
     pub fn of(docker: &Docker, id: &str) -> Result<Inspection, LiveError> {
         Inspection::try_of(docker, id)?.ok_or_else(|| {
-            LiveError::engine(format!("the container {id:.12} has been removed: check `docker ps`"))
+            LiveError::cluster_state(format!(
+                "the container {id:.12} has been removed: check `docker ps`"
+            ))
         })
     }
 
@@ -143,6 +145,13 @@ pub fn label<'a>(container: &'a ContainerSummary, name: &str) -> Option<&'a str>
 /// The error for a request that the engine has refused.
 pub fn failed(action: &str, error: &Error) -> LiveError {
     LiveError::engine(format!("the engine cannot {action}: {}", error_message(error)))
+}
+
+pub fn paused(container: &Inspection) -> LiveError {
+    let name = &container.name;
+    LiveError::cluster_state(format!(
+        "the container {name} is paused: resume it with `docker unpause {name}`"
+    ))
 }
 
 #[cfg(test)]

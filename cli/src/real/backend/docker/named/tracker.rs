@@ -5,13 +5,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use bollard::models::ContainerSummary;
 use hashslot_watch::{Container, ContainerState};
 
-use super::discovery::{ContainerNames, NamedContainer, no_server, project_of, select};
+use super::discovery::{ContainerNames, NamedContainer, SERVICE, no_server, project_of, select};
 use super::inspection::{Inspection, label, list, name_of};
 use super::server::servers_in;
 use crate::real::backend::docker::{DEFAULT_IMAGE, Docker};
 use crate::real::error::LiveError;
 
-const SERVICE: &str = "com.docker.compose.service";
 /// An entry point may start its server late. A container without one is therefore examined in this
 /// many scans after a change, and then once in this many.
 const RETRY_SCANS: u64 = 10;
