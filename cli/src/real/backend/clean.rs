@@ -14,6 +14,7 @@ use super::faults::firewall;
 use super::owner::Owner;
 use super::process::loopback;
 use super::process::run_dir::RunDir;
+use crate::real::error::LiveError;
 
 /// Removes what runs on nodes of our own have left.
 pub fn remove_leftovers() -> Vec<String> {
@@ -34,12 +35,19 @@ pub fn remove_leftovers() -> Vec<String> {
             });
         }
     }
-    let swept = Docker::connect(docker::DEFAULT_IMAGE).and_then(|engine| docker::sweep(&engine));
-    match swept {
+    match remove_containers() {
         Ok(lines) => messages.extend(lines),
         Err(err) => messages.push(format!("did not check containers: {err}")),
     }
     messages
+}
+
+/// Removes the containers of dead runs. A machine without an engine has none.
+fn remove_containers() -> Result<Vec<String>, LiveError> {
+    match Docker::connect_if_present(docker::DEFAULT_IMAGE)? {
+        Some(engine) => docker::sweep(&engine),
+        None => Ok(Vec::new()),
+    }
 }
 
 /// Kills the processes running in a directory, and removes it.

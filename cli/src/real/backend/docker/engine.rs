@@ -5,7 +5,10 @@
 
 use std::env;
 use std::future::Future;
+use std::io::ErrorKind;
 use std::net::Ipv4Addr;
+use std::os::unix::net::UnixStream;
+use std::path::Path;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -83,6 +86,13 @@ impl Docker {
     /// Connects to the daemon that the `docker` command would use, without checking for `image`.
     pub fn connect(image: &str) -> Result<Docker, LiveError> {
         Docker::at(&host::find(|name| env::var(name).ok())?, image)
+    }
+
+    /// Like [`Docker::connect`], but returns `None` if there is no engine at all. An engine that is
+    /// there and fails is an error.
+    pub(crate) fn connect_if_present(image: &str) -> Result<Option<Docker>, LiveError> {
+        let host = host::find(|name| env::var(name).ok())?;
+        if is_absent(&host) { Ok(None) } else { Docker::at(&host, image).map(Some) }
     }
 
     /// Connects to the Docker daemon at `host`.
@@ -213,28 +223,46 @@ fn reach_of(host: &str, info: &SystemInfo) -> Reach {
     }
 }
 
+/// Whether `host` names a socket that does not exist. Behind any other address there may be an
+/// engine, also behind a socket in a directory that is closed to this user.
+fn is_absent(host: &str) -> bool {
+    let socket = host.strip_prefix("unix://").map(Path::new);
+    socket.is_some_and(|socket| matches!(socket.try_exists(), Ok(false)))
+}
+
+fn denies_access(socket: &str) -> bool {
+    UnixStream::connect(socket).is_err_and(|error| error.kind() == ErrorKind::PermissionDenied)
+}
+
 /// Builds the error for an unreachable daemon, with a remedy.
 fn unreachable(host: &str, error: &Error) -> LiveError {
-    let path = host.strip_prefix("unix://").unwrap_or(host);
-    let denied = || std::os::unix::net::UnixStream::connect(path).err();
-    let is_denied =
-        denied().is_some_and(|error| error.kind() == std::io::ErrorKind::PermissionDenied);
-    LiveError::invalid(match error {
-        Error::UnsupportedURISchemeError { .. } => format!(
+    if matches!(error, Error::UnsupportedURISchemeError { .. }) {
+        return LiveError::unsupported(format!(
             "hashslot cannot use the Docker address {host}: set {HOST_VAR} to an \
              address with unix:// or tcp://; for an engine behind ssh, forward its socket with \
              `ssh -L`"
-        ),
-        _ if is_denied => format!(
-            "the Docker socket {path} refuses access: run this as root, or add yourself \
+        ));
+    }
+
+    if let Some(socket) = host.strip_prefix("unix://")
+        && denies_access(socket)
+    {
+        return LiveError::host(format!(
+            "the Docker socket {socket} refuses access: run this as root, or add yourself \
              to its group (sudo usermod -aG docker \"$USER\") and log in again"
-        ),
-        _ => format!(
-            "no Docker engine answers at {host} ({error}): start it (on Debian: sudo apt-get \
-             install docker.io; sudo systemctl start docker), set {HOST_VAR} to where it listens, \
-             or use the target `processes`, which needs none"
-        ),
-    })
+        ));
+    }
+
+    // Installing Docker does not help with an engine that is installed, or on another machine.
+    let remedy = if is_absent(host) {
+        format!(
+            "start it (on Debian: sudo apt-get install docker.io; sudo systemctl start docker), \
+             set {HOST_VAR} to where it listens, or use the target `processes`, which needs none"
+        )
+    } else {
+        format!("start it, or set {HOST_VAR} to where it listens")
+    };
+    LiveError::engine(format!("no Docker engine answers at {host} ({error}): {remedy}"))
 }
 
 /// The error message of the Docker daemon.
@@ -263,6 +291,7 @@ pub(super) fn is_taken(error: &Error) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::real::error::LiveErrorKind;
 
     #[test]
     fn podman_reports_what_is_taken_only_in_its_message() {
@@ -275,5 +304,15 @@ mod tests {
         assert!(taken("that name is already in use"));
         assert!(taken("subnet 192.0.2.0/24 is already used on the host or by another config"));
         assert!(!taken("no space left on device"));
+    }
+
+    #[test]
+    fn only_a_missing_engine_brings_the_advice_to_install_one() {
+        let failure = |host| unreachable(host, &Error::RequestTimeoutError);
+        let missing = failure("unix:///no/such/docker.sock");
+        assert!(missing.to_string().contains("install"), "{missing}");
+        let silent = failure("tcp://docker.example:2375");
+        assert!(!silent.to_string().contains("install"), "{silent}");
+        assert_eq!([missing.kind(), silent.kind()], [LiveErrorKind::Engine; 2]);
     }
 }
