@@ -3,6 +3,7 @@
 mod addresses;
 #[cfg(target_os = "linux")]
 mod deployments;
+mod example;
 mod export;
 #[cfg(target_os = "linux")]
 mod export_scripts;
