@@ -63,6 +63,7 @@ pub use steps::{Cluster, ObservedNote};
 #[doc(hidden)]
 pub use {
     backend::clean::remove_leftovers,
+    backend::process::loopback::LoopbackObstacle,
     backend::process::redis_server::{LOG, Process},
     backend::{Access, ExistingTarget, Location},
     diff::Watched,

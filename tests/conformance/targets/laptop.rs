@@ -3,6 +3,7 @@
 use std::fs;
 use std::io::{self, Read, Write};
 use std::net::{Ipv4Addr, Shutdown, SocketAddrV4};
+use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::{UnixListener, UnixStream};
 use std::process::{Command, Output, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -184,6 +185,43 @@ fn the_advised_loopback_aliases_are_enough() {
     let advice = refused.split('`').nth(1).expect(&refused);
     shell(&advice.replace("sudo ifconfig lo0 alias", "ip address add dev lo")).unwrap();
     play().unwrap();
+}
+
+/// A Mac with Homebrew's Redis has a server, but only 127.0.0.1.
+#[test]
+fn without_loopback_aliases_the_default_target_is_docker_if_it_answers() {
+    for engine in [Engine::Desktop, Engine::Missing] {
+        let (Some(_), Some(laptop)) = (program(), StandIn::with(engine)) else { return };
+        write_lesson(&laptop, PING);
+        let script = "ip address del 127.0.0.1/8 dev lo; ip address add 127.0.0.1/32 dev lo";
+        verdict(laptop.as_root("sh").args(["-ec", script]).output()).unwrap();
+
+        if engine == Engine::Desktop {
+            let output =
+                laptop.hashslot().args(["replay", "made.md", "--image", &image()]).output();
+            let said = verdict(output).unwrap();
+            assert!(said.contains("cannot run as processes: each node needs a loopback"), "{said}");
+            assert!(!said.contains("There is no redis-server"), "{said}");
+        } else {
+            let said = verdict(laptop.hashslot().args(["replay", "made.md"]).output()).unwrap_err();
+            assert!(said.contains("ifconfig lo0 alias"), "{said}");
+        }
+    }
+}
+
+#[test]
+fn clean_reports_an_engine_that_fails_but_not_one_that_is_missing() {
+    let Some(laptop) = StandIn::with(Engine::Missing) else { return };
+    let clean = || verdict(laptop.hashslot().arg("clean").output()).unwrap();
+    let said = clean();
+    assert!(!said.contains("Docker") && !said.contains("containers"), "{said}");
+
+    // An engine that has crashed leaves its socket behind.
+    let socket = laptop.home().join("docker.sock");
+    drop(UnixListener::bind(&socket).unwrap());
+    fs::set_permissions(&socket, fs::Permissions::from_mode(0o666)).unwrap();
+    let said = clean();
+    assert!(said.contains("no Docker engine answers") && !said.contains("install"), "{said}");
 }
 
 static HAS_ANSWERED_500: AtomicBool = AtomicBool::new(false);

@@ -1,17 +1,24 @@
 //! Chooses and opens the target of a replay.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::{env, fmt};
 
 use hashslot::failure::Failure;
 use hashslot::real::docker::{DEFAULT_IMAGE, Docker};
 use hashslot::real::{
-    Access, CleanupPolicy, Destination, ExistingTarget, LiveError, Location, Options, ReplayPlan,
-    ServerBinary, Target, TargetKind,
+    Access, CleanupPolicy, Destination, ExistingTarget, LiveError, Location, LoopbackObstacle,
+    Options, ReplayPlan, ServerBinary, Target, TargetKind,
 };
 use hashslot_core::lesson::Lesson;
 
 use super::{ReplayArgs, target_failure};
+
+/// The usual cluster of a lesson. The default target is chosen before any lesson is read.
+const FIRST_PORT: u16 = 7000;
+const USUAL_NODES: u16 = 6;
+
+/// Chosen once, so that the reason that is printed belongs to the target that is used.
+static DEFAULT_TARGET: LazyLock<DefaultTarget> = LazyLock::new(DefaultTarget::of_this_machine);
 
 /// The target of a replay, from `--on`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,7 +32,7 @@ impl ReplayTarget {
     /// Reads `--on`. clap does not parse it, because its error would repeat a password.
     pub fn of(args: &ReplayArgs) -> Result<ReplayTarget, Failure> {
         match &args.on {
-            None => Ok(ReplayTarget::Own(default_kind())),
+            None => Ok(ReplayTarget::Own(DEFAULT_TARGET.kind())),
             Some(text) if text.contains([':', '@']) => {
                 text.parse().map(ReplayTarget::Existing).map_err(target_failure)
             }
@@ -35,6 +42,11 @@ impl ReplayTarget {
                 ))
             }),
         }
+    }
+
+    /// Says why the nodes run in Docker, if the user has not asked for that.
+    pub fn why_docker(args: &ReplayArgs) -> Option<String> {
+        if args.on.is_some() { None } else { DEFAULT_TARGET.explanation() }
     }
 
     /// Connects to the target. Starts, pulls and changes nothing.
@@ -63,9 +75,10 @@ impl ReplayTarget {
         let supports = |kind: &TargetKind| {
             backend(*kind, None).is_ok_and(|target| ReplayPlan::is_supported(lesson, &target))
         };
+        let can_start = |kind: &TargetKind| *kind == TargetKind::Docker || obstacle().is_none();
         match self {
             ReplayTarget::Own(kind) if supports(kind) => None,
-            _ => TargetKind::ALL.into_iter().find(supports),
+            _ => TargetKind::ALL.into_iter().filter(can_start).find(supports),
         }
     }
 }
@@ -79,11 +92,60 @@ impl fmt::Display for ReplayTarget {
     }
 }
 
-/// A server that the user has named is taken even if it does not work, so that they learn why.
-fn default_kind() -> TargetKind {
-    let has_server = env::var_os("HASHSLOT_REDIS_SERVER").is_some()
-        || ServerBinary::find_any().is_ok_and(|server| server.must_form_a_stage().is_ok());
-    if has_server { TargetKind::Processes } else { TargetKind::Docker }
+/// The target without `--on`, with the reason for it.
+#[derive(Debug, PartialEq, Eq)]
+enum DefaultTarget {
+    Processes,
+    /// Docker, because there is no usable server.
+    NoServer,
+    /// Docker, because the server could not listen.
+    NoLoopback(LoopbackObstacle),
+}
+
+impl DefaultTarget {
+    fn of_this_machine() -> DefaultTarget {
+        // A server that the user has named is taken even if it does not work, so that they learn why.
+        if env::var_os("HASHSLOT_REDIS_SERVER").is_some() {
+            return DefaultTarget::Processes;
+        }
+
+        let server = ServerBinary::find_any().and_then(|server| server.must_form_a_stage());
+        if server.is_err() {
+            return DefaultTarget::NoServer;
+        }
+
+        // If Docker does not answer either, the error of `processes` has the better advice.
+        match obstacle() {
+            Some(obstacle) if Docker::connect(DEFAULT_IMAGE).is_ok() => {
+                DefaultTarget::NoLoopback(obstacle)
+            }
+            _ => DefaultTarget::Processes,
+        }
+    }
+
+    fn kind(&self) -> TargetKind {
+        match self {
+            DefaultTarget::Processes => TargetKind::Processes,
+            DefaultTarget::NoServer | DefaultTarget::NoLoopback(_) => TargetKind::Docker,
+        }
+    }
+
+    fn explanation(&self) -> Option<String> {
+        match self {
+            DefaultTarget::Processes => None,
+            DefaultTarget::NoServer => Some(
+                "There is no redis-server 7.0 or newer here, so the nodes run in Docker.".into(),
+            ),
+            DefaultTarget::NoLoopback(obstacle) => {
+                Some(format!("The nodes run in Docker. They cannot run as processes: {obstacle}."))
+            }
+        }
+    }
+}
+
+/// Returns what keeps the usual cluster from starting as processes.
+fn obstacle() -> Option<LoopbackObstacle> {
+    LoopbackObstacle::find(FIRST_PORT, USUAL_NODES)
 }
 
 fn backend(kind: TargetKind, image: Option<&str>) -> Result<Target, LiveError> {
