@@ -56,8 +56,8 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     if on == ReplayTarget::Own(TargetKind::Processes) && !args.keep && !args.allow_outside {
         enter_own_network(&lessons, socket.as_mut(), args)?;
     }
-    if args.on.is_none() && on == ReplayTarget::Own(TargetKind::Docker) {
-        errln!("There is no redis-server 7.0 or newer here, so the nodes run in Docker.");
+    if let Some(reason) = ReplayTarget::why_docker(args) {
+        errln!("{reason}");
     }
     if args.dry_run {
         return dry_run::list(&lessons, &on, args);
