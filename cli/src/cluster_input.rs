@@ -32,7 +32,7 @@ pub struct InputArgs {
 
 /// An input that has been opened.
 pub enum ClusterInput {
-    Text(Paste),
+    Text(Box<Paste>),
     #[cfg(unix)]
     Node(NodeConnection),
 }
@@ -46,8 +46,8 @@ impl InputArgs {
                 "name files, or one node: for several nodes, save the output of `redis-cli cluster \
                  nodes` from each of them",
             )),
-            (None, 0) => read_files(&[PathBuf::from(STDIN)]).map(ClusterInput::Text),
-            (None, _) => read_files(&self.inputs).map(ClusterInput::Text),
+            (None, 0) => read_files(&[PathBuf::from(STDIN)]).map(Box::new).map(ClusterInput::Text),
+            (None, _) => read_files(&self.inputs).map(Box::new).map(ClusterInput::Text),
         }
     }
 

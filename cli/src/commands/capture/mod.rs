@@ -54,7 +54,7 @@ pub struct CaptureArgs {
 
 pub fn run(args: &CaptureArgs) -> Result<(), Failure> {
     let (paste, origin) = match args.input.open()? {
-        ClusterInput::Text(paste) => (paste, Origin::Text),
+        ClusterInput::Text(paste) => (*paste, Origin::Text),
         ClusterInput::Node(mut node) => query::read(&mut node).map_err(Failure::usage)?,
     };
     deliver(&paste, &origin, args.out.as_deref())

@@ -55,7 +55,7 @@ pub struct DoctorArgs {
 
 pub fn run(args: &DoctorArgs) -> Result<(), Failure> {
     let paste = match args.input.open()? {
-        ClusterInput::Text(paste) => paste,
+        ClusterInput::Text(paste) => *paste,
         #[cfg(unix)]
         ClusterInput::Node(mut node) => query::read(&mut node)?,
     };
