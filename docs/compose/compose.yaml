@@ -68,7 +68,8 @@ services:
           until redis-cli -h redis-$$port -p $$port ping | grep -q PONG; do sleep 0.2; done
         done
 
-        # A node without slots is new. In this order, 7003 becomes the replica of 7000, as in the lessons.
+        # A node without slots is new.
+        # In this order, 7003 becomes the replica of 7000, as in the lessons.
         if redis-cli -h redis-7000 -p 7000 cluster info | grep -q cluster_slots_assigned:0; then
           exec redis-cli --cluster create \
             redis-7000:7000 redis-7001:7001 redis-7002:7002 \

@@ -104,7 +104,7 @@ enum DefaultTarget {
 
 impl DefaultTarget {
     fn of_this_machine() -> DefaultTarget {
-        // A server that the user has named is taken even if it does not work, so that they learn why.
+        // A server that the user has named is taken even if it fails, so that they learn why.
         if env::var_os("HASHSLOT_REDIS_SERVER").is_some() {
             return DefaultTarget::Processes;
         }

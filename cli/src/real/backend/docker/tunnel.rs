@@ -21,7 +21,7 @@ use crate::real::error::LiveError;
 ///
 /// `nc -e` replaces stdin and stdout with the socket, so ours are kept as descriptors 8 and 9.
 /// Lower ones are not safe: a BusyBox with `NC_110_COMPAT`, such as the official image, reserves 3
-/// for its socket and 4 for its log (`networking/nc_bloaty.c`). A shell need not support higher ones.
+/// for its socket and 4 for its log (`networking/nc_bloaty.c`). POSIX shells stop at 9.
 const RELAY: &str = "read -r ip port && exec nc $ip $port -e \
                      sh -c '{ dd bs=64k <&8; kill $$; } 9>&- & exec dd bs=64k >&9' \
                      8<&0 9>&1 2>/dev/null";

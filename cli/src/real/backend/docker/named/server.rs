@@ -290,9 +290,17 @@ mod tests {
 
     /// Recorded from Podman 4.3.1: `top` for an image with `ps`, for one without, and for either
     /// with [`PODMAN_COLUMNS`].
-    const PODMAN_WITH_PS: &str = r#"{"Processes":[["0              1       0  0 21:18 ?        00:00:00 /usr/bin/redis-server *:7000 [cluster]"]],"Titles":["UID          PID    PPID  C STIME TTY          TIME CMD"]}"#;
+    const PODMAN_WITH_PS: &str = r#"{
+        "Processes":[[
+        "0              1       0  0 21:18 ?        00:00:00 /usr/bin/redis-server *:7000 [cluster]"
+        ]],
+        "Titles":["UID          PID    PPID  C STIME TTY          TIME CMD"]
+    }"#;
     const PODMAN_WITHOUT_PS: &str = "";
-    const PODMAN_WITH_COLUMNS: &str = r#"{"Processes":[["1","0","/usr/bin/redis-server *:7000 [cluster]"]],"Titles":["PID","PPID","COMMAND"]}"#;
+    const PODMAN_WITH_COLUMNS: &str = r#"{
+        "Processes":[["1","0","/usr/bin/redis-server *:7000 [cluster]"]],
+        "Titles":["PID","PPID","COMMAND"]
+    }"#;
 
     #[test]
     fn an_old_podman_is_asked_for_its_own_columns() {
