@@ -1,10 +1,28 @@
 //! Step transcripts: a line's output, as `redis-cli --no-raw` would print it.
 
+use std::fmt::Display;
+
 use hashslot_sim::session::{Session, printed};
 use hashslot_sim::step::{Line, Step};
 use hashslot_sim::{EventKind, World};
 
 use crate::inspect::try_inspect;
+
+/// The start of the line that shows a refusal.
+const REFUSED: &str = "(refused) ";
+
+/// Returns the line that shows a refusal.
+pub fn refusal_line(reason: impl Display) -> String {
+    format!("{REFUSED}{reason}")
+}
+
+/// Reads the reason from a line that [`refusal_line`] has written.
+///
+/// A stored value can print the same text, so use [`Output::refusal`] wherever there is one. This
+/// is for released signatures and formats that have only lines.
+pub fn read_refusal(line: &str) -> Option<&str> {
+    line.strip_prefix(REFUSED)
+}
 
 /// The result of executing a step or query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -19,7 +37,7 @@ impl Output {
     /// The output of a line that was rejected before it ran.
     pub(crate) fn refused(reason: impl Into<String>) -> Output {
         let reason = reason.into();
-        Output { lines: vec![format!("(refused) {reason}")], refusal: Some(reason) }
+        Output { lines: vec![refusal_line(&reason)], refusal: Some(reason) }
     }
 }
 
@@ -84,4 +102,43 @@ fn unknown_node(world: &World, line: &Line) -> Option<String> {
     let is_about_nodes = matches!(line, Line::Ask(_) | Line::Step(Step::RunUntil { .. }));
     let ports = if is_about_nodes { line.ports() } else { Vec::new() };
     ports.into_iter().find_map(|port| world.require_node(port).err())
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_sim::Setup;
+
+    use super::*;
+    use crate::format::{error_in, error_of};
+
+    fn session() -> Session {
+        Session::new(Setup { masters: 1, replicas: 0, ..Setup::default() })
+    }
+
+    fn run(session: &mut Session, line: &str) -> Output {
+        execute(session, &Line::parse(line).unwrap())
+    }
+
+    #[test]
+    fn the_simulator_prints_a_refusal_in_the_same_form() {
+        let output = run(&mut session(), "$ resume 7000");
+        let reason = output.refusal.unwrap();
+
+        assert_eq!(output.lines, [refusal_line(&reason)]);
+        assert_eq!(read_refusal(&output.lines[0]), Some(reason.as_str()));
+    }
+
+    #[test]
+    fn a_value_that_prints_like_a_refusal_is_none() {
+        let mut session = session();
+        run(&mut session, r#"> SET b "(refused) no""#);
+        let get = Step::parse("$ redis-cli --raw -p 7000 GET b").unwrap();
+        let output = execute(&mut session, &Line::Step(get.clone()));
+
+        assert_eq!(output, Output::from(vec!["(refused) no".to_owned()]));
+        assert_eq!(error_in(&get, &output.lines, output.refusal.as_deref()), None);
+
+        // Lines alone cannot tell the difference.
+        assert!(error_of(&get, &output.lines).is_some());
+    }
 }

@@ -3,6 +3,7 @@
 use hashslot_lesson::format::{
     Block, BlockTarget, ExpectedLine, Ids, Lesson, Order, Pattern, matches, trimmed,
 };
+use hashslot_lesson::transcript::read_refusal;
 use hashslot_sim::step::Line;
 
 /// The line that stands for omitted output.
@@ -84,7 +85,7 @@ impl RunStep<'_> {
     /// failure.
     pub fn are_alike(&self, one: &[String], other: &[String]) -> bool {
         let fails = |output: &[String]| {
-            output.iter().any(|line| line.starts_with("(error)") || line.starts_with("(refused)"))
+            output.iter().any(|line| line.starts_with("(error)") || read_refusal(line).is_some())
         };
         fails(one) == fails(other)
             && self.expected(one).is_some_and(|expected| self.matches(expected, other))

@@ -143,8 +143,7 @@ pub fn run(args: &CtlArgs) -> Result<(), Failure> {
     };
     match args.to.json {
         true => show::print(&[serde_json::to_string(&response)?])?,
-        false if show::refusal(&response).is_none() => show::print(&lines(&response))?,
-        false => {}
+        false => show::print(&lines(&response))?,
     }
     match show::refusal(&response) {
         Some(reason) => Err(Failure::new(reason)),

@@ -5,6 +5,7 @@ use std::io::Write;
 use hashslot::failure::Failure;
 use hashslot::output;
 use hashslot::terminal::sanitize;
+use hashslot_lesson::transcript::{read_refusal, refusal_line};
 use serde_json::Value;
 
 pub fn print(lines: &[String]) -> Result<(), Failure> {
@@ -76,14 +77,23 @@ pub fn clock(response: &Value) -> Vec<String> {
     vec![line]
 }
 
+/// Returns the output of a line, without its [`refusal`], which is shown as an error.
 pub fn printed(response: &Value) -> Vec<String> {
-    list(&response["printed"]).iter().map(|line| text(line).to_owned()).collect()
+    let refused = refusal(response).map(refusal_line);
+    let lines = list(&response["printed"]).iter().map(|line| text(line).to_owned());
+    lines.filter(|line| Some(line) != refused.as_ref()).collect()
 }
 
 /// Returns the reason if a line was valid but the cluster refused it.
 pub fn refusal(response: &Value) -> Option<&str> {
-    let first = response["printed"].get(0)?.as_str()?;
-    first.strip_prefix("(refused) ")
+    let mut lines = list(&response["printed"]).iter().map(text);
+    match response["refused"].as_bool() {
+        Some(false) => None,
+        // The API has the reason only as a line. Late replies to other commands come before it.
+        Some(true) => lines.rev().find_map(read_refusal),
+        // An older server does not send the field.
+        None => lines.next().and_then(read_refusal),
+    }
 }
 
 pub fn events(response: &Value) -> Vec<String> {
@@ -120,4 +130,31 @@ fn text(value: &Value) -> &str {
 
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_value_that_prints_like_a_refusal_is_none() {
+        let response = json!({ "printed": ["(refused) a value"], "refused": false });
+        assert_eq!(refusal(&response), None);
+        assert_eq!(printed(&response), ["(refused) a value"]);
+    }
+
+    #[test]
+    fn a_refusal_is_found_after_a_late_reply() {
+        let response = json!({ "printed": ["OK", "(refused) too late"], "refused": true });
+        assert_eq!(refusal(&response), Some("too late"));
+        assert_eq!(printed(&response), ["OK"]);
+    }
+
+    #[test]
+    fn an_older_server_refuses_by_its_first_line() {
+        assert_eq!(refusal(&json!({ "printed": ["(refused) no"] })), Some("no"));
+        assert_eq!(refusal(&json!({ "printed": ["OK"] })), None);
+    }
 }

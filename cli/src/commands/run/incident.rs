@@ -6,6 +6,7 @@
 use hashslot::failure::Failure;
 use hashslot_core::lab::incident::{CauseQuestion, IncidentRequest, IncidentState, TOOLS};
 use hashslot_core::lesson::{Block, Markdown};
+use hashslot_lesson::transcript::refusal_line;
 
 use super::item::{Item, Prose, Question};
 use super::learner::UserInput;
@@ -171,15 +172,13 @@ impl Play {
         let line = typed::parse(text, self.player.session().world());
         let done = line.and_then(|line| self.player.do_line(&line.to_string()));
         let lines =
-            done.unwrap_or_else(|it| vec![format!("(refused) {}; {}", it.message, it.help)]);
+            done.unwrap_or_else(|it| vec![refusal_line(format!("{}; {}", it.message, it.help))]);
         Ok(self.screen.show(&Item::Printed { lines })?)
     }
 
     fn request(&mut self, request: IncidentRequest) -> Result<(), Failure> {
         if let Err(hint) = self.player.on_incident(request) {
-            return Ok(self
-                .screen
-                .show(&Item::Printed { lines: vec![format!("(refused) {hint}")] })?);
+            return Ok(self.screen.show(&Item::Printed { lines: vec![refusal_line(hint)] })?);
         }
         let mut state = self.incident_state();
         let item = match state.hints.pop().filter(|_| request == IncidentRequest::Hint) {

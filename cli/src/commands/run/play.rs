@@ -14,6 +14,7 @@ use hashslot_core::lesson::{
     Block, Lesson, Look, LookTarget, Observation, Prose as Text, RunnerRequest,
 };
 use hashslot_core::sim::step::Query;
+use hashslot_lesson::transcript::refusal_line;
 
 use super::item::{Event, Item, Prose};
 use super::learner::{Learner, UserInput};
@@ -237,7 +238,7 @@ impl Play {
         let from = self.player.session().position();
         let lines = match self.player.do_line(&line.to_string()) {
             Ok(lines) => lines,
-            Err(error) => vec![format!("(refused) {}; {}", error.message, error.help)],
+            Err(error) => vec![refusal_line(format!("{}; {}", error.message, error.help))],
         };
         self.show_events(from)?;
         Ok(self.screen.show(&Item::Printed { lines })?)

@@ -4,6 +4,7 @@
 
 use hashslot::failure::Failure;
 use hashslot_lesson::format::{Markdown, Move, Task};
+use hashslot_lesson::transcript::refusal_line;
 
 use super::item::{Item, Prose};
 use super::learner::UserInput;
@@ -52,7 +53,7 @@ impl Play {
             "hint" => hints.next().map_or("There are no more hints.".into(), Markdown::plain_text),
             "undo" => match self.player.undo() {
                 Ok(()) => "Undone.".to_owned(),
-                Err(why) => format!("(refused) {why}"),
+                Err(why) => refusal_line(why),
             },
             "moves" => {
                 let lines = self.player.all_moves().iter().map(Move::to_string).collect();
@@ -77,8 +78,7 @@ impl Play {
 
     fn do_move(&mut self, what: &Move) -> Result<(), Failure> {
         let from = self.player.session().position();
-        let mut lines =
-            self.player.play_move(what).unwrap_or_else(|why| vec![format!("(refused) {why}")]);
+        let mut lines = self.player.play_move(what).unwrap_or_else(|why| vec![refusal_line(why)]);
         if matches!(what, Move::Gesture(_)) && lines.len() > GESTURE_LINES_MAX {
             lines.splice(..lines.len() - GESTURE_LINES_MAX, ["...".to_owned()]);
         } else {

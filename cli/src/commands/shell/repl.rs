@@ -7,6 +7,7 @@ use hashslot_core::node::Config;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::session::Session;
 use hashslot_core::sim::step::{ClientName, Line, Port, Step, VERBS};
+use hashslot_lesson::transcript::{self, Output};
 
 use super::attached::{Attached, has_succeeded, is_command_name};
 use super::builtins::{self, BUILTINS};
@@ -115,10 +116,12 @@ impl Repl {
     /// time passes, as it does while a person reads the output: the next call of a tutorial
     /// expects that all nodes know of the change.
     fn do_redis_cli(&mut self, step: Step) -> LineOutput {
-        let mut output = self.do_step(&Line::Step(step.clone()));
-        if output.lines.iter().any(|line| line.starts_with("(refused) ")) {
+        let executed = self.execute(&Line::Step(step.clone()));
+        let mut output = LineOutput::of(executed.lines);
+        if executed.refusal.is_some() {
             return output;
         }
+
         if let Step::RedisCli(call) = &step {
             self.attached = Attached::after(call, self.session.world()).or(self.attached.take());
         }
@@ -135,8 +138,15 @@ impl Repl {
     }
 
     fn do_step(&mut self, line: &Line) -> LineOutput {
-        let (from, branch) = (self.session.position(), self.session.current());
-        let printed = perform(&mut self.session, line);
+        LineOutput::of(self.execute(line).lines)
+    }
+
+    /// Executes a line. Its output also has a new branch, the notable events, and a note.
+    fn execute(&mut self, line: &Line) -> Output {
+        let from = self.session.position();
+        let branch = self.session.current();
+        let Output { lines: printed, refusal } = transcript::execute(&mut self.session, line);
+
         let mut lines = Vec::new();
         if self.session.current() != branch {
             let (number, name) = (self.session.current(), self.session.branch().name());
@@ -145,7 +155,7 @@ impl Repl {
         lines.extend(self.events_since(from));
         lines.extend(printed.iter().map(|line| sanitize(line)));
         lines.extend(Config::note_on_line(&line.to_string()).map(|note| format!("  note: {note}")));
-        LineOutput::of(lines)
+        Output { lines, refusal }
     }
 
     /// Formats the notable events from trace position `from` on.

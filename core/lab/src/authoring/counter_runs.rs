@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 use hashslot_base::{SimDuration, slot_of_key};
-use hashslot_lesson::format::{error_of, reply_in};
-use hashslot_lesson::perform;
+use hashslot_lesson::format::{error_in, reply_in};
+use hashslot_lesson::transcript::execute;
 use hashslot_node::spec_of;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::step::{ClientName, Line, Port, Step};
@@ -12,7 +12,7 @@ use hashslot_sim::{Session, World};
 use hashslot_view as view;
 
 use super::changes::{self, master_of, running};
-use super::{output, runs};
+use super::output;
 
 /// The step that waits for the effect of earlier steps. `play` replaces it by `$ run until` steps
 /// if the cluster's state changes.
@@ -40,20 +40,20 @@ fn play(mut session: Session, lines: &[String], asked: &Step) -> Option<CounterR
         let next =
             waits.filter(|steps| !steps.is_empty()).or_else(|| Some(vec![Step::parse(line).ok()?]));
         for step in next? {
-            let printed = perform(&mut session, &Line::Step(step.clone()));
+            let result = execute(&mut session, &Line::Step(step.clone()));
             let is_late = match &step {
                 Step::RunUntil { condition, .. } => !session.world().holds(condition),
                 _ => false,
             };
-            if is_late || error_of(&step, &printed).is_some() {
+            if is_late || error_in(&step, &result.lines, result.refusal.as_deref()).is_some() {
                 return None;
             }
             steps.push(step);
         }
     }
-    let printed = perform(&mut session, &Line::Step(asked.clone()));
-    let reply = output::written(&reply_in(&printed), session.world());
-    (!reply.is_empty() && !runs::is_refused(&printed)).then_some(CounterRun { steps, reply })
+    let result = execute(&mut session, &Line::Step(asked.clone()));
+    let reply = output::written(&reply_in(&result.lines), session.world());
+    (!reply.is_empty() && result.refusal.is_none()).then_some(CounterRun { steps, reply })
 }
 
 /// The nodes and the key that a command concerns.

@@ -5,14 +5,14 @@
 //! output that the lesson will really print.
 
 use hashslot_base::{SimDuration, Time};
-use hashslot_lesson::perform;
+use hashslot_lesson::transcript::execute;
 use hashslot_sim::Session;
 use hashslot_sim::session::{Branch, Entry};
 use hashslot_sim::step::{ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
 
+use super::changes;
 use super::output::with_id_wildcards;
-use super::{changes, runs};
 
 const SECOND: SimDuration = SimDuration::from_secs(1);
 
@@ -113,9 +113,9 @@ pub fn steps(
 
 impl Replay {
     fn perform(&mut self, line: &Line) {
-        let printed = perform(&mut self.session, line);
-        if !runs::is_refused(&printed) {
-            self.steps.push(RecordedStep { line: line.to_string(), printed });
+        let output = execute(&mut self.session, line);
+        if output.refusal.is_none() {
+            self.steps.push(RecordedStep { line: line.to_string(), printed: output.lines });
         }
     }
 

@@ -47,11 +47,6 @@ pub fn start(lesson: &Lesson, offset: u64) -> Result<Session, String> {
     Session::try_new(setup).ok_or_else(|| NO_CLUSTER.to_owned())
 }
 
-/// Whether a step was rejected, so that it did nothing.
-pub fn is_refused(printed: &[String]) -> bool {
-    printed.iter().any(|line| line.starts_with("(refused) "))
-}
-
 impl Runs {
     /// Plays `text`, the lesson up to the insertion point, once for each seed.
     pub fn after(text: &str) -> Result<Runs, String> {

@@ -12,6 +12,7 @@ use hashslot_sim::step::Step;
 
 use crate::format::answer::is_redirect_note;
 use crate::format::{FrontMatter, Goal};
+use crate::transcript::read_refusal;
 use crate::{Observation, Player};
 
 /// Keeps `redis`, the deprecated name of the `version` field of [`FrontMatter`], readable.
@@ -51,7 +52,7 @@ impl Player {
 impl Goal {
     /// Returns the cost of `step`, given its output. A rejected step costs nothing.
     pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
-        let is_refused = printed.iter().any(|line| line.starts_with("(refused) "));
+        let is_refused = printed.iter().any(|line| read_refusal(line).is_some());
         let redirects = printed.iter().filter(|line| is_redirect_note(line)).count();
         if is_refused { 0 } else { self.price(step, redirects as u32) }
     }

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
 use super::{AssertionFlaw, Exchange, IncidentFlaw, Lesson};
+use crate::transcript::{read_refusal, refusal_line};
 
 /// A discrepancy between a lesson and its run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -210,8 +211,10 @@ impl Finding {
         if *ask == Query::Writes {
             return matches(expected, &got[..got.len().min(1)], *order, &mut Ids::default());
         }
-        matches!(ask, Query::Why(_) | Query::Events { .. } | Query::Facts(_))
-            && !got.iter().any(|line| line.starts_with("(refused) "))
+
+        // A mismatch has only lines. No stored value begins a line of these queries.
+        let is_refused = got.iter().any(|line| read_refusal(line).is_some());
+        matches!(ask, Query::Why(_) | Query::Events { .. } | Query::Facts(_)) && !is_refused
     }
 
     /// Converts the finding to a diagnostic. Splits the whole source on each call: for many
@@ -276,11 +279,18 @@ impl Finding {
     }
 }
 
-/// Returns help text quoting the error that `step` printed, if any. Adds a hint if a port was
-/// passed in place of a node id.
+/// Like [`error_in`], for a caller that has only the lines, as the runner does.
 pub fn error_of(step: &Step, printed: &[String]) -> Option<String> {
-    let is_error = |line: &&String| line.starts_with("(error) ") || line.starts_with("(refused) ");
-    let error = printed.iter().find(is_error)?;
+    let refusal = printed.iter().find_map(|line| read_refusal(line));
+    error_in(step, printed, refusal)
+}
+
+/// Returns help text quoting the error that `step` printed, or else its refusal. Adds a hint if a
+/// port was passed in place of a node id.
+pub fn error_in(step: &Step, printed: &[String], refusal: Option<&str>) -> Option<String> {
+    let error_reply = printed.iter().find(|line| line.starts_with("(error) "));
+    let error = error_reply.cloned().or_else(|| refusal.map(refusal_line))?;
+
     let mut help = format!("got: {error}");
     if let Step::Command { args, .. } = step
         && let Some(port) = error.rsplit(' ').next().and_then(Port::parse)

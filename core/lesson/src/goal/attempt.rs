@@ -17,7 +17,7 @@ use hashslot_sim::step::{ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::Refusal;
-use crate::format::{ConditionKind, Goal, GoalCondition, StepUse, error_of};
+use crate::format::{ConditionKind, Goal, GoalCondition, StepUse};
 use crate::judge::{Evidence, StepOutcome};
 
 /// The interval at which conditions are polled.
@@ -83,9 +83,7 @@ impl<'a> Attempt<'a> {
 
     /// Whether the last step counted against the goal's budget and printed no error.
     pub fn ends_with_tool(&self) -> bool {
-        self.steps().last().is_some_and(|done| {
-            done.cost(self.goal) > 0 && error_of(&done.step, &done.printed).is_none()
-        })
+        self.steps().last().is_some_and(|done| done.cost(self.goal) > 0 && done.error().is_none())
     }
 
     /// Returns the steps that counted against the budget, and the time at which the last of them

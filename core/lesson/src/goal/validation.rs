@@ -13,7 +13,7 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Port, Step, VERBS};
 
-use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse, error_of};
+use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse};
 use crate::goal::attempt::Attempt;
 use crate::judge::StepOutcome;
 use crate::player::LESSON;
@@ -79,8 +79,7 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
             return wrong(counter.line, Flaw::Refused(hint));
         }
         if error.is_none() && !goal.wanted.iter().any(|wanted| outcome.answers(wanted)) {
-            error = error_of(&counter.step, &outcome.printed)
-                .map(|help| (counter.line, Flaw::Refused(help)));
+            error = outcome.error().map(|help| (counter.line, Flaw::Refused(help)));
         }
         if outcome.cost(goal) > 1 {
             return wrong(counter.line, Flaw::Redirected);

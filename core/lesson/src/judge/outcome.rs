@@ -8,7 +8,7 @@ use hashslot_sim::step::{ClientKind, ClientName, Line, Port, Step};
 use hashslot_sim::{Session, World};
 use hashslot_store::Reply;
 
-use crate::format::{Goal, GoalCondition};
+use crate::format::{Goal, GoalCondition, error_in};
 use crate::transcript::{self, Output};
 
 /// An executed step, and what came of it.
@@ -90,6 +90,11 @@ impl StepOutcome {
             },
             _ => {}
         }
+    }
+
+    /// Help text that quotes the step's error or refusal, if it had one.
+    pub(crate) fn error(&self) -> Option<String> {
+        error_in(&self.step, &self.printed, self.refusal.as_deref())
     }
 
     /// Whether this step satisfies a reply condition. A condition that names a node's prompt also

@@ -102,6 +102,17 @@ fn a_recording_has_ids_as_ports_and_queries_but_not_what_was_rewound() {
 }
 
 #[test]
+fn a_recording_drops_a_refused_step_but_not_a_value_that_prints_like_one() {
+    let mut lab = recording(NEW_LESSON);
+    let get = "$ redis-cli -c --raw -p 7000 GET b";
+    act(&mut lab, &[r#"> SET b "(refused) no""#, "$ resume 7000", get]);
+
+    let steps = recorded(&mut lab);
+    assert!(steps.iter().any(|step| step == get), "{steps:?}");
+    assert!(steps.iter().all(|step| step != "$ resume 7000"), "{steps:?}");
+}
+
+#[test]
 fn a_recording_cannot_begin_in_the_past_of_the_lesson() {
     let mut lab = recording(&with_key());
     ask(&mut lab, RequestKind::Seek { elapsed: SimDuration::from_millis(500) });
