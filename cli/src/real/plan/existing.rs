@@ -21,7 +21,7 @@ use super::step_output::command_of;
 use crate::plural::counted;
 use crate::real::backend::existing::require_cluster;
 use crate::real::backend::{Access, ExistingTarget};
-use crate::real::error::{LiveError, LiveResult, bail, ensure};
+use crate::real::error::{LiveError, LiveErrorKind, LiveResult, bail, ensure};
 use crate::real::observe::admin::Admin;
 use crate::real::observe::keys::{Keys, keys_of};
 use crate::real::observe::query::{NodeQuery, args_of};
@@ -32,6 +32,11 @@ pub const ROLE_PART: &str = "";
 
 /// The most memory that a guest takes on one node, in megabytes.
 const GUEST_MB_MAX: u64 = 16;
+
+/// A failover in the plan. Soon after an election the next one is refused, and the master keeps its
+/// clients paused until the attempt times out (`cluster.c: CLUSTER_MF_PAUSE_MULT`).
+const FAILOVER_CHANGE: &str = "promote a replica (undoing this can stall your writes to its shard \
+                               for 5 to 10 s, and more than once)";
 
 /// The keys and effects of a lesson on an existing cluster.
 #[derive(Clone, Default)]
@@ -148,9 +153,13 @@ impl Review {
         let keys = counted(self.keys.all_real().count(), "key", "keys");
         let described = self.effects.iter().filter_map(|effect| match effect {
             Effect::Writes => Some(format!("use {keys} of its own, with the prefix hs:")),
-            Effect::SetSlot(slot, _) => Some(format!("move slot {slot}")),
-            Effect::Failover { .. } => Some("promote a replica".to_owned()),
-            Effect::Pause(_) => Some("pause the clients of a node".to_owned()),
+            Effect::SetSlot(slot, _) => {
+                Some(format!("move slot {slot}, which redirects your clients"))
+            }
+            Effect::Failover { .. } => Some(FAILOVER_CHANGE.to_owned()),
+            Effect::Pause(span) => {
+                Some(format!("pause the clients of a node for {} ms", span.as_millis()))
+            }
             Effect::Configure(names) => Some(format!("set {}", names.join(", "))),
             Effect::Machine => Some("stop, pause or cut off containers".to_owned()),
             _ => None,
@@ -238,12 +247,13 @@ impl Preflight<'_> {
 
     fn require_free(&mut self, key: &Bytes) -> LiveResult {
         let owner = self.views.owner(slot_of_key(key))?;
-        match self.admin.call(owner, 0, &["EXISTS".into(), key.clone()])? {
-            Reply::Integer(0) => Ok(()),
-            Reply::Error(error) => {
-                bail!(Denied, "the user needs the keys hs:*, and EXISTS: {error}")
+        match self.admin.require(owner, 0, &["EXISTS".into(), key.clone()]) {
+            Ok(Reply::Integer(0)) => Ok(()),
+            Err(error) if error.kind() == LiveErrorKind::Denied => {
+                Err(error.reworded(format!("the user needs the keys hs:*, and EXISTS: {error}")))
             }
-            _ => bail!(
+            Err(error) => Err(error),
+            Ok(_) => bail!(
                 Refused,
                 "there is a key {} already: rename it, or delete it if a replay has left it",
                 quote_arg(key)

@@ -232,7 +232,7 @@ pub fn await_promotion(nodes: &mut impl NodeQuery, replica: Port, timeout: Durat
     nodes.poll(timeout, |nodes| {
         ensure!(
             nodes.info(replica, "replication", "role")? == "master",
-            Refused,
+            ClusterState,
             "{replica} does not become master"
         );
         Ok(())
