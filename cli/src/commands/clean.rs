@@ -17,7 +17,7 @@ If a replay on a cluster of yours was killed, this undoes its changes. It reads 
 file, or else HASHSLOT_PASSWORD.
 
 It does not touch runs that are still active, or anything that hashslot has not made.
-It prints what it removes, and what it leaves for a reason.
+It prints what it undoes or removes, and what it leaves for a reason.
 
 Exit codes:
   0  done

@@ -57,6 +57,7 @@ pub use observe::{
 };
 pub use steps::clean::clean;
 pub use steps::lesson::play;
+pub use steps::undo::{Drift, UndoReport, Undone};
 pub use steps::{Cluster, ObservedNote};
 
 // For the commands of the binary, and the tests.

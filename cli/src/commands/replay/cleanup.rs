@@ -1,13 +1,22 @@
 //! The end of a replay: undoes the changes to an existing cluster, or removes our own nodes.
 
 use hashslot::progress;
-use hashslot::real::{Cluster, LiveResult, ReplayPlan};
+use hashslot::real::{Cluster, LiveError, LiveResult, ReplayPlan, UndoReport};
 
 use super::ReplayArgs;
 use crate::errln;
 
 /// Undoes the changes to an existing cluster, or removes our own nodes.
-pub fn finish(mut cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> LiveResult {
+pub fn finish(cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> LiveResult {
+    finish_with_report(cluster, plan, args).map(drop)
+}
+
+/// Like [`finish`], but also returns what it has printed about the undo.
+pub fn finish_with_report(
+    mut cluster: Cluster,
+    plan: &ReplayPlan,
+    args: &ReplayArgs,
+) -> Result<UndoReport, LiveError> {
     errln!("");
     if args.keep {
         let nodes = cluster.nodes();
@@ -19,12 +28,14 @@ pub fn finish(mut cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> Liv
             doors.join(", ")
         );
     }
+
     progress::set("cleaning up");
     if plan.changes.is_empty() {
-        return cluster.restore_existing();
+        return cluster.undo_existing();
     }
+
     errln!("Undoing the changes ...");
-    cluster.restore_existing()?;
-    errln!("Your cluster has its keys, slots, roles and settings as before.\n");
-    Ok(())
+    let report = cluster.undo_existing()?;
+    errln!("The replay's changes are undone:\n{report}\n");
+    Ok(report)
 }

@@ -17,16 +17,18 @@ pub const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(30);
 /// The table of each node. Indexing yields a node's own row.
 pub struct Views(BTreeMap<Port, Topology>);
 
+/// Reads one node's table, which has a row for the node itself.
+pub fn table_of(nodes: &mut impl NodeQuery, node: Port) -> Result<Topology, LiveError> {
+    let table = Topology::parse(&nodes.text(node, &["CLUSTER", "NODES"])?);
+    let table = table.filter(|table| table.myself().is_some());
+    table.ok_or_else(|| LiveError::server(format!("{node} has no table of nodes")))
+}
+
 impl Views {
     pub fn read(nodes: &mut impl NodeQuery) -> Result<Views, LiveError> {
         let mut tables = BTreeMap::new();
         for port in nodes.ports() {
-            let table = Topology::parse(&nodes.text(port, &["CLUSTER", "NODES"])?);
-            let table = table.filter(|table| table.myself().is_some());
-            tables.insert(
-                port,
-                table.ok_or_else(|| LiveError::server(format!("{port} has no table of nodes")))?,
-            );
+            tables.insert(port, table_of(nodes, port)?);
         }
         Ok(Views(tables))
     }
@@ -91,6 +93,12 @@ impl Views {
 
     pub fn masters(&self) -> impl Iterator<Item = (Port, &NodeEntry)> {
         self.all().filter(|(_, own)| own.has("master"))
+    }
+
+    /// Returns the rows, from all tables, of nodes that were not read.
+    pub fn strangers(&self) -> impl Iterator<Item = &NodeEntry> {
+        let rows = self.0.values().flat_map(|table| &table.rows);
+        rows.filter(|row| self.port_of(row.id).is_none())
     }
 
     /// Returns the row that `by` has for `of`.

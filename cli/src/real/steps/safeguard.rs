@@ -7,8 +7,7 @@ use std::time::Duration;
 use hashslot_core::sim::World;
 use hashslot_core::sim::step::{Port, Step};
 
-use super::undo::{self, apply_settings};
-use crate::errln;
+use super::undo::apply_settings;
 use crate::real::backend::existing::journal::{Change, Journal, Original};
 use crate::real::backend::{ExistingTarget, settings};
 use crate::real::error::{LiveError, LiveResult, bail, ensure};
@@ -26,7 +25,7 @@ const BUSY_MAX: Duration = Duration::from_secs(10);
 pub struct Safeguard {
     review: Review,
     safety: Safety,
-    journal: Journal,
+    pub(super) journal: Journal,
     /// The settings of each node before the replay.
     settings: BTreeMap<Port, Settings>,
     /// The nodes that got SIGTERM, and may have ended.
@@ -80,15 +79,6 @@ impl Cluster {
 
     pub(crate) fn is_existing(&self) -> bool {
         self.names.existing.is_some()
-    }
-
-    /// Undoes the changes to an existing cluster, as dropping it does. The error lists what is
-    /// left, with the commands that undo it.
-    pub fn restore_existing(&mut self) -> LiveResult {
-        let Some(safeguard) = self.safeguard.take() else { return Ok(()) };
-        // A blocked command must not run later.
-        self.clients.remove_all();
-        undo::finish(safeguard.journal, &mut self.admin)
     }
 
     pub(super) fn execute_guarded(&mut self, step: &Step) -> LiveResult {
@@ -202,13 +192,5 @@ impl Safeguard {
             _ => None,
         };
         change.map_or(Ok(()), |change| self.journal.record(change))
-    }
-}
-
-impl Drop for Cluster {
-    fn drop(&mut self) {
-        if let Err(error) = self.restore_existing() {
-            errln!("hashslot: {error}");
-        }
     }
 }

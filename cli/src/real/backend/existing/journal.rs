@@ -86,18 +86,45 @@ impl Original {
         }
     }
 
+    pub fn node(&self, port: Port) -> Option<&OriginalNode> {
+        self.nodes.iter().find(|node| node.port == port)
+    }
+
+    /// Returns the address of a node. [`Journal::open`] has checked the nodes that changes name.
+    pub fn address(&self, port: Port) -> SocketAddr {
+        self.node(port).expect("a journal names only its own nodes").door
+    }
+
+    /// Returns the masters that had slots.
+    pub fn masters(&self) -> impl Iterator<Item = &OriginalNode> {
+        self.nodes.iter().filter(|node| !node.slots.is_empty())
+    }
+
     pub fn owner(&self, slot: Slot) -> Option<&OriginalNode> {
-        let has_slot = |range: &SlotRange| (range.first..=range.last).contains(&slot);
-        self.nodes.iter().find(|node| node.slots.iter().any(has_slot))
+        self.nodes.iter().find(|node| node.owns(slot))
     }
 
     /// Returns the node that was the master of a node's shard.
     pub fn shard_master(&self, port: Port) -> Port {
-        self.nodes
-            .iter()
-            .find(|node| node.port == port)
-            .and_then(|node| node.master)
-            .unwrap_or(port)
+        self.node(port).and_then(|node| node.master).unwrap_or(port)
+    }
+}
+
+impl OriginalNode {
+    pub fn owns(&self, slot: Slot) -> bool {
+        self.slots.iter().any(|range| (range.first..=range.last).contains(&slot))
+    }
+}
+
+impl Change {
+    fn node(&self) -> Option<Port> {
+        match *self {
+            Change::Keys(_) | Change::Slot(_) => None,
+            Change::Failover(node)
+            | Change::Pause(node)
+            | Change::Settings(node, _)
+            | Change::Configured(node, _) => Some(node),
+        }
     }
 }
 
@@ -141,6 +168,13 @@ impl Journal {
         }
         let mut changes: Vec<Change> =
             lines.map(serde_json::from_slice).collect::<Result<_, _>>()?;
+
+        let masters = original.nodes.iter().filter_map(|node| node.master);
+        let mut named = masters.chain(changes.iter().filter_map(Change::node));
+        if let Some(port) = named.find(|&port| original.node(port).is_none()) {
+            return Err(io::Error::other(format!("it names {port}, which is none of its nodes")));
+        }
+
         // By then, a pause can only be somebody else's.
         if file.metadata()?.modified()?.elapsed().is_ok_and(|age| age > PAUSE_MAX) {
             changes.retain(|change| !matches!(change, Change::Pause(_)));
@@ -163,7 +197,12 @@ impl Journal {
     }
 
     pub fn remove(self) -> LiveResult {
-        fs::remove_file(&self.path).map_err(|error| unwritable(&self.path, &error))
+        let path = self.path.display();
+        fs::remove_file(&self.path).map_err(|error| {
+            LiveError::host(format!(
+                "nothing is left to undo, but {path} stays: {error}; delete it"
+            ))
+        })
     }
 }
 

@@ -2,35 +2,52 @@
 
 use hashslot_core::sim::step::Port;
 
-use super::{Change, Undo};
+use super::{Change, Task, Undo, Undone};
 use crate::real::error::{LiveError, LiveResult};
 use crate::real::observe::query::{NodeQuery, Settings};
 
 impl<Q: NodeQuery> Undo<'_, Q> {
-    /// Restores the settings, and returns those that it has left. In a cluster that is in use
-    /// again, it leaves what the owner may have set since, and what could start an eviction.
-    pub(super) fn restore_settings(&mut self, is_unused: bool) -> Result<Vec<String>, LiveError> {
-        let mut left = Vec::new();
+    /// Restores the settings, and describes those that it was not safe to restore.
+    pub(super) fn restore_settings(&mut self) -> Result<Vec<String>, LiveError> {
+        let mut kept = Vec::new();
         for change in self.changes {
-            let Change::Settings(node, original) = change else { continue };
-            let is_ours = |name| {
-                self.changes.iter().any(|change| match change {
-                    Change::Configured(of, names) => of == node && names.contains(name),
-                    _ => false,
-                })
-            };
-            let may_evict = |name: &str, value: &str| {
-                name.starts_with("maxmemory") && !matches!(value, "0" | "noeviction")
-            };
-            let safe = original
-                .iter()
-                .filter(|(name, value)| is_unused || is_ours(*name) && !may_evict(name, value));
-            let safe = safe.map(|(name, value)| (name.clone(), value.clone())).collect();
-            self.nodes.poll(self.timeout, |nodes| apply_settings(nodes, *node, &safe))?;
-            let others = differing(self.nodes, *node, original)?.into_iter();
-            left.extend(others.map(|(name, value)| format!("{name} of {node} was {value:?}")));
+            let Change::Settings(node, ref original) = *change else { continue };
+
+            let mut wanted = original.clone();
+            wanted.retain(|name, value| self.may_restore(node, name, value));
+
+            // A restarted node may still be loading.
+            let changed = self.nodes.poll(self.timeout, |nodes| differing(nodes, node, &wanted))?;
+            self.nodes.poll(self.timeout, |nodes| apply_settings(nodes, node, &wanted))?;
+            if !changed.is_empty() {
+                let names = changed.into_keys().collect();
+                self.undone.push(Undone::Settings { node: self.original.address(node), names });
+            }
+
+            let remaining = differing(self.nodes, node, original)?;
+            if remaining.is_empty() {
+                self.pending.remove(&Task::Settings(node));
+            }
+            for (name, value) in remaining {
+                kept.push(format!("{name} of {node} was {value:?}"));
+            }
         }
-        Ok(left)
+        Ok(kept)
+    }
+
+    /// In a cluster that is in use again, we leave what the owner may have set since, and what
+    /// could start an eviction.
+    fn may_restore(&self, node: Port, name: &str, value: &str) -> bool {
+        let may_evict = name.starts_with("maxmemory") && !matches!(value, "0" | "noeviction");
+        self.is_disposable || (self.has_configured(node, name) && !may_evict)
+    }
+
+    /// Whether the replay has set this setting.
+    fn has_configured(&self, node: Port, name: &str) -> bool {
+        self.changes.iter().any(|change| match change {
+            Change::Configured(of, names) => *of == node && names.iter().any(|set| set == name),
+            _ => false,
+        })
     }
 }
 
@@ -43,15 +60,17 @@ pub fn apply_settings(nodes: &mut impl NodeQuery, node: Port, wanted: &Settings)
     Ok(())
 }
 
+/// Returns those of the `wanted` settings that a node has otherwise.
 fn differing(
     nodes: &mut impl NodeQuery,
     node: Port,
     wanted: &Settings,
 ) -> Result<Settings, LiveError> {
-    let (current, mut wanted) = (nodes.settings(node, "*")?, wanted.clone());
+    let current = nodes.settings(node, "*")?;
+    let mut differing = wanted.clone();
+    differing.retain(|name, value| current.get(name) != Some(value));
+
     // `replicaof` only reports the role, and a name with `slave` is an alias.
-    wanted.retain(|name, value| {
-        current.get(name) != Some(value) && name != "replicaof" && !name.contains("slave")
-    });
-    Ok(wanted)
+    differing.retain(|name, _| name != "replicaof" && !name.contains("slave"));
+    Ok(differing)
 }

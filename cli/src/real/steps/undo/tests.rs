@@ -1,7 +1,7 @@
 //! Interrupts a lesson after each step, and its undoing at each command, on a simulated cluster to
 //! which an application writes before every command.
 
-use hashslot_core::sim::step::{ClientName, Step};
+use hashslot_core::sim::step::{ClientName, Port, Step};
 use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use serde_json::json;
@@ -28,6 +28,8 @@ const LESSON: [&str; 7] = [
 #[derive(Clone)]
 struct InUse {
     world: World,
+    /// The nodes at the start of the replay.
+    members: Vec<Port>,
     acknowledged: Vec<String>,
     /// The number of changing commands that still get through.
     budget: usize,
@@ -35,8 +37,13 @@ struct InUse {
 
 impl InUse {
     fn new() -> InUse {
-        let world = World::try_formed(Setup { masters: 3, replicas: 1, ..Setup::default() });
-        InUse { world: world.unwrap(), acknowledged: Vec::new(), budget: usize::MAX }
+        InUse::with_replicas(1)
+    }
+
+    fn with_replicas(replicas: u16) -> InUse {
+        let world = World::try_formed(Setup { masters: 3, replicas, ..Setup::default() });
+        let members = world.as_ref().unwrap().ports();
+        InUse { world: world.unwrap(), members, acknowledged: Vec::new(), budget: usize::MAX }
     }
 
     fn ask(&mut self, client: ClientName, args: Vec<Bytes>) -> Reply {
@@ -55,11 +62,19 @@ impl InUse {
         }
     }
 
+    /// Applies steps that are not the replay's.
+    fn meanwhile(&mut self, lines: &[&str]) {
+        for line in lines {
+            let step = self.world.with_ids(&Step::parse(line).unwrap()).unwrap().into_owned();
+            self.world.apply(&step, &mut Trace::new(Level::Off));
+        }
+    }
+
     fn shape(&mut self) -> serde_json::Value {
         let views = Views::agreed(&mut self.world, AGREEMENT_TIMEOUT).unwrap();
         let nodes = views.all().map(|(port, own)| {
             let master = own.master.and_then(|id| views.port_of(id));
-            json!({ "port": port, "id": own.id, "door": "127.0.0.1:1", "master": master,
+            json!({ "port": port, "id": own.id, "door": format!("127.0.0.1:{port}"), "master": master,
                 "slots": own.slots, "open": own.moving })
         });
         nodes.collect()
@@ -124,7 +139,7 @@ fn original(shape: &serde_json::Value) -> Original {
 
 impl NodeQuery for InUse {
     fn ports(&self) -> Vec<Port> {
-        self.world.ports()[..6].to_vec()
+        self.members.clone()
     }
 
     fn call(&mut self, node: Port, db: u32, args: &[Bytes]) -> Result<Reply, LiveError> {
@@ -237,4 +252,97 @@ fn a_late_clean_respects_what_the_owner_has_done_since() {
         );
         assert!(Views::read(&mut cluster).unwrap().all().all(|(_, own)| own.moving.is_empty()));
     }
+}
+
+/// Plays `lesson`, lets somebody else do `meanwhile`, and returns the report of the undo.
+fn report_after(mut cluster: InUse, lesson: &[&str], meanwhile: &[&str]) -> String {
+    let original = original(&cluster.shape());
+    let (changes, result) = cluster.play(lesson, usize::MAX);
+    assert_eq!(result, Ok(()));
+    cluster.meanwhile(meanwhile);
+
+    let report = Undo::new(&original, &changes, &mut cluster).run().unwrap();
+    report.to_string().replace("127.0.0.1:", "")
+}
+
+#[test]
+fn the_report_lists_what_was_undone() {
+    assert_eq!(
+        report_after(InUse::new(), &LESSON, &["$ run 5s"]),
+        "  returned slot 2326 to 7003, and closed it
+  deleted 1 key of the lesson
+  made 7000 a master, by CLUSTER FAILOVER"
+    );
+}
+
+#[test]
+fn the_report_lists_what_others_have_changed() {
+    let reshard = [
+        "7002> CLUSTER SETSLOT 1 IMPORTING <id 7000>",
+        "7002> CLUSTER SETSLOT 1 NODE <id 7002>",
+        "7002> CLUSTER SETSLOT 2 IMPORTING <id 7000>",
+    ];
+    for (meanwhile, drift) in [
+        (&["7004> CLUSTER FAILOVER"][..], "7001 is now a replica of 7004\n  7004 is now a master"),
+        (&reshard, "1 slot is no longer with the same shard\n  7002 has 1 open slot"),
+        (
+            &["$ add node 7006", "7006> CLUSTER MEET 127.0.0.1 7001"],
+            "7006@17006 has joined the cluster",
+        ),
+        (&["7000> CLUSTER FORGET <id 7005>"], "some nodes no longer know 7005"),
+    ] {
+        assert_eq!(
+            report_after(InUse::new(), &LESSON[..1], &[meanwhile, &["$ run 5s"]].concat()),
+            format!(
+                "  deleted 1 key of the lesson\n\
+                 This changed meanwhile, and hashslot leaves it alone:\n  {drift}"
+            )
+        );
+    }
+}
+
+#[test]
+fn a_later_failover_in_the_same_shard_stays() {
+    let mut cluster = InUse::with_replicas(2);
+    let views = Views::read(&mut cluster).unwrap();
+    let master = Port::new(7000).unwrap();
+    let mut replicas = views.all().filter(|(_, own)| own.master == Some(views[master].id));
+    let ours = replicas.next().unwrap().0;
+    let theirs = replicas.next().unwrap().0;
+
+    let report = report_after(
+        cluster,
+        &[&format!("{ours}> CLUSTER FAILOVER")],
+        &["$ run 40s", &format!("{theirs}> CLUSTER FAILOVER"), "$ run 5s"],
+    );
+    assert!(report.starts_with("  nothing was left to undo\n"), "{report}");
+    assert!(report.contains(&format!("{theirs} is now a master")), "{report}");
+}
+
+#[test]
+fn a_former_master_does_not_take_over_the_shard_that_it_was_moved_to() {
+    let mut cluster = InUse::new();
+    let original = original(&cluster.shape());
+    let (changes, _) = cluster.play(&["7003> CLUSTER FAILOVER"], usize::MAX);
+    cluster.meanwhile(&["$ run 5s", "7000> CLUSTER REPLICATE <id 7001>", "$ run 20s"]);
+    let before = cluster.shape();
+
+    let error = Undo::new(&original, &changes, &mut cluster).run().unwrap_err();
+    assert_eq!(error.kind(), crate::real::LiveErrorKind::Refused, "{error}");
+    assert_eq!(cluster.shape(), before);
+}
+
+#[test]
+fn a_key_on_both_ends_keeps_the_value_that_clients_see_and_is_reported() {
+    let meanwhile = ["7003> CLUSTER FAILOVER", "$ run 5s", "7003> SET {ann}:twice new"];
+    let mut cluster = InUse::new();
+    let original = original(&cluster.shape());
+    let (changes, _) = cluster.play(&LESSON[..3], usize::MAX);
+    cluster.ask(ClientName::Cli, args_of(&["SET", "{ann}:twice", "old"]));
+    cluster.meanwhile(&meanwhile);
+
+    let report = Undo::new(&original, &changes, &mut cluster).run().unwrap();
+    let slot = Slot::new(2326).unwrap();
+    assert_eq!(report.undone[0], Undone::Duplicates { slot, count: 1 });
+    assert_eq!(cluster.ask(ClientName::Cli, args_of(&["GET", "{ann}:twice"])), Reply::bulk("new"));
 }
