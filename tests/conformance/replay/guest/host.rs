@@ -1,6 +1,5 @@
 //! A cluster of three masters and three replicas that hosts a guest.
 
-use std::any::Any;
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
@@ -11,6 +10,7 @@ use hashslot::real::diff::masked;
 use hashslot::real::{Cluster, Persistence, Topology};
 use hashslot_core::Version;
 use hashslot_core::sim::Setup;
+use hashslot_core::sim::step::Step;
 use hashslot_core::store::Reply;
 use hashslot_tests::binary;
 use hashslot_tests::live::program_of;
@@ -24,29 +24,34 @@ pub const STAGE: &str = "{ masters: 3, replicas: 1 }";
 /// Keys of the owner that lessons use too, or that look like a guest's.
 const OLD_KEYS: [&str; 5] = ["user:1", "hello", "scores", "friends:ann", "hs:{hello}:theirs"];
 
+enum HostNodes {
+    Real(Box<Cluster>),
+    Served { _server: Served },
+}
+
 pub struct Host {
-    _nodes: Box<dyn Any>,
+    nodes: HostNodes,
     pub addrs: Vec<SocketAddr>,
-    databases: u32,
+    pub databases: u32,
     folder: TempDir,
 }
 
 impl Host {
     pub fn real(version: Version) -> Option<Host> {
+        Host::with_persistence(version, Persistence::Nothing)
+    }
+
+    pub fn with_persistence(version: Version, persistence: Persistence) -> Option<Host> {
         let mut setup = Setup { masters: 3, replicas: 1, ..Setup::default() };
         setup.config.node_timeout_ms = 3_000;
         let two = (version == Version::Valkey9).then_some(("cluster-databases", "2"));
-        let cluster = Cluster::with_settings(
-            &program_of(version)?,
-            &setup,
-            Persistence::Nothing,
-            two.as_slice(),
-        )
-        .unwrap();
+        let cluster =
+            Cluster::with_settings(&program_of(version)?, &setup, persistence, two.as_slice())
+                .unwrap();
         let ports = cluster.nodes().ports().into_iter();
         let addrs = ports.map(|port| cluster.nodes().door(port).unwrap().into()).collect();
         Some(Host {
-            _nodes: Box::new(cluster),
+            nodes: HostNodes::Real(Box::new(cluster)),
             addrs,
             databases: 1 + u32::from(two.is_some()),
             folder: TempDir::new().unwrap(),
@@ -57,7 +62,23 @@ impl Host {
         let served =
             Served::in_real_time(&["--speed", "10", "--node-timeout", "3s", "--trace", "off"]);
         let addrs = (0..6).map(|index| ([127, 0, 0, 1], served.port(index)).into()).collect();
-        Host { _nodes: Box::new(served), addrs, databases: 1, folder: TempDir::new().unwrap() }
+        Host {
+            nodes: HostNodes::Served { _server: served },
+            addrs,
+            databases: 1,
+            folder: TempDir::new().unwrap(),
+        }
+    }
+
+    /// Executes a step as the cluster's owner, such as `$ kill 7001`.
+    pub fn perform(&mut self, step: &str) {
+        let HostNodes::Real(cluster) = &mut self.nodes else { panic!("the nodes are not real") };
+        let (_, result) = cluster.apply(&Step::parse(step).unwrap());
+        result.unwrap_or_else(|error| panic!("{step}: {error}"));
+    }
+
+    pub fn journals(&self) -> usize {
+        fs::read_dir(self.folder.path().join("hashslot")).into_iter().flatten().count()
     }
 
     pub fn client(&self) -> Client {
@@ -112,8 +133,7 @@ impl Host {
             assert!(left.iter().all(|key| *key == Reply::bulk(OLD_KEYS[4])), "{what}: {left:?}");
             assert_eq!(client.at(master, 0, &["FLUSHALL"]), Reply::ok());
         }
-        let journals = fs::read_dir(self.folder.path().join("hashslot")).into_iter().flatten();
-        assert_eq!(journals.count(), 0, "{what}");
+        assert_eq!(self.journals(), 0, "{what}");
         (result, keys)
     }
 

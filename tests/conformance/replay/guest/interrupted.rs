@@ -43,6 +43,10 @@ fn interrupt(host: &Host, steps: usize, (signal, code): (&str, Option<i32>)) {
             assert!(again.contains("undo them with `hashslot clean`"), "{again}");
             let (exit, cleaned) = run(&mut host.hashslot(&["clean"]));
             assert!(exit == 0 && cleaned.contains("undid the changes"), "{what}: {cleaned}");
+            if steps == IN_MOVE {
+                let slot = format!("returned slot 2326 to {}", host.addrs[0]);
+                assert!(cleaned.contains(&slot) && cleaned.contains("deleted 2 keys"), "{cleaned}");
+            }
         }
     });
 }
@@ -88,6 +92,7 @@ fn what_cannot_be_undone_is_listed_and_can_be_cleaned_later() {
         code == 1 && shown.contains("> DEL hs:{ann}:a") && shown.contains("slot 2326 belongs to"),
         "{shown}"
     );
+    assert!(shown.contains("its password and its permissions"), "{shown}");
     lock("+cluster");
     assert_eq!(run(&mut host.hashslot(&["clean"])).0, 0);
     assert_eq!(host.client().at(host.addrs[0], 0, &["EXISTS", "hs:{ann}:a"]), Reply::Integer(0));

@@ -64,6 +64,18 @@ fn no_lesson_harms_valkey_9_with_two_databases() {
 }
 
 #[test]
+fn the_plan_says_that_undoing_a_failover_stalls_writes() {
+    const WARNING: &str = "undoing this can stall your writes";
+    let host = Host::served();
+    let lesson = host.lesson(&FAILOVER);
+
+    let (_, listed) = run(&mut host.replay(&[lesson, "--dry-run"]));
+    assert!(listed.contains(WARNING), "{listed}");
+    let (_, before_any_step) = Stepping::after(&mut host.replay(&[lesson]), 0).end(Some("-INT"));
+    assert!(before_any_step.contains(WARNING), "{before_any_step}");
+}
+
+#[test]
 fn a_key_in_another_database_keeps_its_slot_closed() {
     let Some(host) = Host::real(Version::Valkey9) else { return };
     let (mut client, key) = (host.client(), "{ann}:theirs");

@@ -5,6 +5,7 @@ mod application;
 mod host;
 mod interrupted;
 mod lessons;
+mod meanwhile;
 mod page;
 mod random;
 mod secured;
