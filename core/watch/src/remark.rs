@@ -25,6 +25,8 @@ pub enum Remark {
     Restored,
     /// A change to the user's cluster is left.
     NotRestored,
+    /// The user's cluster has changed in ways that are not the replay's.
+    ChangedMeanwhile,
 }
 
 impl Remark {
@@ -45,8 +47,12 @@ impl Remark {
             Remark::Removed => message!("The real nodes have been removed."),
             Remark::Kept => message!("The real nodes keep running until you run hashslot clean."),
             Remark::Restored => {
-                message!("Your cluster has its keys, slots, roles and settings as before.")
+                message!("The replay's changes to your cluster are undone.")
             }
+            Remark::ChangedMeanwhile => message!(
+                "Roles, slots or members of your cluster changed meanwhile, and hashslot leaves \
+                 them alone. Your terminal lists them."
+            ),
             Remark::NotRestored => {
                 message!("Some changes could not be undone. Your terminal lists them.")
             }

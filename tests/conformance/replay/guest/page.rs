@@ -73,7 +73,7 @@ fn ending_with_an_open_slot_harms_and_shows_no_foreign_key() {
         assert_eq!(page.evaluate("return !!document.querySelector('#steps img');").await, false);
         assert!(!format!("{:?}", replay.view()).contains(MARK));
         page.click("#end-replay").await;
-        page.wait_for_text("#replay-summary", "as before").await;
+        page.wait_for_text("#replay-summary", "are undone").await;
         assert!(!replay.exits_with(130).contains(MARK));
     };
     let runtime = Builder::new_current_thread().enable_all().build().unwrap();

@@ -8,12 +8,12 @@ use std::sync::Arc;
 use hashslot::failure::Failure;
 use hashslot::progress;
 use hashslot::real::diff::{Outcome, Report, play_observed};
-use hashslot::real::{Destination, ReplayPlan, Watched, stop};
+use hashslot::real::{Destination, Drift, ReplayPlan, UndoReport, Watched, stop};
 use hashslot::serve::real::{ReplayControl, ReplayServer};
 use hashslot_core::lab::setup_of;
 use hashslot_watch::{Item, Phase, Remark};
 
-use super::cleanup::finish;
+use super::cleanup::finish_with_report;
 use super::play::{compare, conclude, start};
 use super::transcript::{Transcript, print_plan};
 use super::{NamedLesson, ReplayArgs};
@@ -68,13 +68,22 @@ pub fn play(
 
     // The page shows the undoing, but not the removal of our own nodes.
     let _polling = is_existing.then_some(polling);
-    let finished = finish(cluster, plan, args);
-    let fate = match finished {
-        Err(_) => Remark::NotRestored,
-        Ok(()) if is_existing => Remark::Restored,
-        Ok(()) if args.keep => Remark::Kept,
-        Ok(()) => Remark::Removed,
+    let finished = finish_with_report(cluster, plan, args);
+    let remarks = match &finished {
+        Err(_) => vec![Remark::NotRestored],
+        Ok(undo) if is_existing => remarks_on(undo),
+        Ok(_) if args.keep => vec![Remark::Kept],
+        Ok(_) => vec![Remark::Removed],
     };
-    control.end(vec![fate.message()]);
-    conclude(report, finished)
+    control.end(remarks.into_iter().map(Remark::message).collect());
+    conclude(report, finished.map(drop))
+}
+
+/// Sums up a complete undo. The terminal has the details.
+fn remarks_on(undo: &UndoReport) -> Vec<Remark> {
+    let has_changed = undo.drift.iter().any(|drift| !matches!(drift, Drift::Unknown(_)));
+    match has_changed {
+        true => vec![Remark::Restored, Remark::ChangedMeanwhile],
+        false => vec![Remark::Restored],
+    }
 }
