@@ -24,16 +24,28 @@ impl Simulated {
     /// stops before the first command or fault.
     #[doc(hidden)]
     pub fn stops(&self, lines: &[(usize, Line)]) -> Vec<bool> {
-        let (mut world, mut has_stopped) = (self.reference.clone(), false);
-        let stops_before = |(index, (_, line)): (usize, &(usize, Line))| {
-            let (Line::Step(step), false) = (line, stop::is_requested()) else { return false };
+        let mut world = self.reference.clone();
+        let mut stops = vec![false; lines.len()];
+        let mut has_stopped = false;
+
+        for (index, (_, line)) in lines.iter().enumerate() {
+            // Each probe simulates a minute, so Ctrl-C must not wait for all of them.
+            if stop::is_requested() {
+                break;
+            }
+            let Line::Step(step) = line else { continue };
+
+            // A wait or a new client gives the reader nothing to decide.
             let acts = !step.only_waits() && !matches!(step, Step::Client { .. });
-            let stops = acts && (!has_stopped || can_pause(&world, &lines[index..]));
-            has_stopped |= stops;
+            if acts && (!has_stopped || can_pause(&world, &lines[index..])) {
+                stops[index] = true;
+                has_stopped = true;
+            }
+
+            // The next probe starts from the state after this step.
             apply(&mut world, step);
-            stops
-        };
-        lines.iter().enumerate().map(stops_before).collect()
+        }
+        stops
     }
 
     /// Compares the reply and the duration of line `index` by the rules of the report.
