@@ -3,10 +3,11 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use hashslot_tests::binary;
 use hashslot_tests::live::program;
 use serde_json::Value;
 
@@ -22,13 +23,67 @@ fn equal_sides_end_with_0() {
     let output = replay(&folder, &lesson, &[]);
     let (shown, message) = (text(&output.stdout), text(&output.stderr));
     assert_eq!(code(&output), 0, "{shown}{message}");
-    assert!(shown.starts_with("equal  made.md\n") && shown.contains("Redis 7.0."), "{shown}");
+    assert!(shown.starts_with("equal  made.md: ") && shown.contains("Redis 7.0."), "{shown}");
+    assert_eq!(shown.lines().count(), 1, "{shown}");
     assert!(message.contains("on new processes of Redis 7.0."), "{message}");
     assert!(message.contains("7000> GET k\n          \"v\"\n"), "{message}");
-    assert!(!message.contains(['\r', '\x1b']), "progress is for terminals");
+    assert!(!message.contains(['\r', '\x1b']), "a pipe gets plain lines");
     let json = text(&replay(&folder, &lesson, &["--report", "json"]).stdout);
     let report: Value = serde_json::from_str(&json).expect("one object");
     assert_eq!((&report["outcome"], &report["steps"]), (&"equal".into(), &3.into()));
+}
+
+/// Replays a lesson after `ulimit` with the given options.
+fn replay_with_limit(name: &str, limit: &str, lines: &[&str]) -> Output {
+    let folder = folder(name);
+    fs::write(folder.join("made.md"), source(ONE_NODE, lines)).expect("the folder is writable");
+    Command::new("sh")
+        .args(["-c", &format!("ulimit {limit} && exec \"$0\" replay made.md")])
+        .arg(binary())
+        .current_dir(folder)
+        .output()
+        .expect("the shell runs")
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn the_limit_of_open_files_is_no_difference() {
+    let Some(_) = program() else { return };
+    let lines =
+        ["$ kill 7000", "$ restart 7000", "$ run 3s", "7000> CONFIG GET maxclients dir", "..."];
+    for limit in ["-Sn 1024", "-n 1024"] {
+        let output = replay_with_limit("open-files", limit, &lines);
+        assert_eq!(code(&output), 0, "{limit}: {}{}", text(&output.stderr), text(&output.stdout));
+    }
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn a_setting_that_the_host_cannot_afford_is_not_done() {
+    let Some(_) = program() else { return };
+    // A privileged server raises the hard limit by itself.
+    let raised = Command::new("sh").args(["-c", "ulimit -n 1024; ulimit -n 2048"]).output();
+    if raised.expect("the shell runs").status.success() {
+        return;
+    }
+    let lines = ["7000> CONFIG SET maxclients 5000", "OK"];
+    let output = replay_with_limit("maxclients", "-n 1024", &lines);
+    let shown = text(&output.stdout);
+    assert!(code(&output) == 2 && shown.contains("too few open files"), "{shown}");
+}
+
+#[test]
+fn a_report_with_a_conclusion_is_replaced_by_the_next() {
+    let Some(_) = program() else { return };
+    let folder = folder("conclusion");
+    let lesson = source(ONE_NODE, &["7000> PING", "PONG"]) + "\nA node answers.\n";
+    for _ in 0..2 {
+        let output = replay(&folder, &lesson, &["--out", "report.txt"]);
+        assert_eq!(code(&output), 0, "{}", text(&output.stderr));
+        let report = fs::read_to_string(folder.join("report.txt")).expect("the report is there");
+        assert!(report.starts_with("What to remember\n  A node answers.\n\nequal  "), "{report}");
+        assert!(text(&output.stderr).ends_with(&report), "the terminal shows it too");
+    }
 }
 
 #[test]
@@ -97,7 +152,7 @@ fn a_step_that_cannot_be_done_is_told_and_ends_with_2() {
     let output = replay(&folder("undone"), &lesson, &[]);
     let shown = text(&output.stdout);
     assert_eq!(code(&output), 2, "{shown}");
-    assert!(shown.starts_with("incomplete  made.md\n"), "{shown}");
+    assert!(shown.starts_with("incomplete  made.md: "), "{shown}");
     assert!(shown.contains("not done: line 14: $ roll 7000 election-delay 900ms"), "{shown}");
     assert!(shown.contains("a real node draws its own random numbers"), "{shown}");
 }
@@ -142,7 +197,7 @@ fn a_missing_server_and_a_full_disk_are_told_with_their_remedies() {
         message.contains("/dev/full cannot be written") && message.contains("name another"),
         "{message}"
     );
-    assert!(text(&full.stdout).starts_with("equal  made.md\n"), "the report is not lost");
+    assert!(text(&full.stdout).starts_with("equal  made.md: "), "the report is not lost");
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn keys_of_others_survive_and_own_ones_go() {
     let folder = folder("existing");
     let output = replay(&folder, &source(STAGE, &lines), &["--on", &existing.address(7004)]);
     assert_eq!(code(&output), 0, "{}", shown(&output));
-    assert!(shown(&output).starts_with("equal  made.md\n"), "{}", shown(&output));
+    assert!(shown(&output).starts_with("equal  made.md: "), "{}", shown(&output));
     assert_eq!(existing.keys(), before);
     for (port, key) in [(7001, "user:1"), (7000, "hello"), (7000, "hs:mine")] {
         assert_eq!(existing.send(port, &["GET", key]), Reply::bulk("theirs"), "{key}");

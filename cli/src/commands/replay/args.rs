@@ -36,7 +36,7 @@ Environment:
   HASHSLOT_USER, HASHSLOT_PASSWORD  for your cluster; never on the command line
 
 Exit codes:
-  0    equal, or each difference is explained; with --dry-run, all of it plays
+  0    equal; with --dry-run, all of it plays
   1    different
   2    it could not be played, or not all of it, or a change could not be undone
   130  interrupted by Ctrl-C or from the page; everything is undone or removed, except with --keep";
@@ -61,6 +61,9 @@ pub struct ReplayArgs {
     /// Play with a node-timeout of two seconds, on both sides; not as a guest
     #[arg(long)]
     pub fast: bool,
+    /// Show every difference in the text report, also those that have a known, harmless cause
+    #[arg(long, conflicts_with = "dry_run")]
+    pub details: bool,
     /// The format of the report
     #[arg(long, value_enum, default_value = "text", value_name = "FORM")]
     report: ReportFormat,

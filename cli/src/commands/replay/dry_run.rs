@@ -11,14 +11,12 @@ use serde_json::json;
 
 use super::{NamedLesson, ReplayArgs, ReplayTarget, ReportFormat, target_failure};
 
-/// A longer argument, such as a link, is not repeated.
-const NAME_MAX: usize = 60;
-
 pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Result<(), Failure> {
     let (destination, terminal, mut out) = (on.open(args)?, Terminal::stdout(), output::stdout());
     let mut playing = 0;
-    for NamedLesson { name, lesson, .. } in lessons {
-        let name = sanitize(if name.len() > NAME_MAX { &lesson.file } else { name });
+    for named in lessons {
+        let lesson = &named.lesson;
+        let name = sanitize(named.short_name());
         progress::set(format!("planning {name}"));
         let plan =
             ReplayPlan::new(lesson, destination.clone(), args.fast).map_err(target_failure)?;

@@ -4,11 +4,14 @@
 mod args;
 mod captions;
 mod cleanup;
+mod conclusion;
 mod dry_run;
+mod ending;
 mod interruption;
 mod output;
 mod page;
 mod play;
+mod stalls;
 mod target;
 mod transcript;
 
@@ -19,18 +22,22 @@ use std::sync::Arc;
 
 use hashslot::failure::Failure;
 use hashslot::lessons::{self, LessonSource};
-use hashslot::overwritten;
-use hashslot::real::diff::{Outcome, SkippedStep};
+use hashslot::real::diff::Outcome;
 use hashslot::real::{LiveError, TargetKind, restart_in_own_network, stop};
 use hashslot::terminal::Terminal;
+use hashslot::{overwritten, progress};
 use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS};
 use hashslot_core::lesson::{Lesson, render_all};
 
 use crate::errln;
 pub use args::{ReplayArgs, ReportFormat};
+use ending::Ending;
 use output::Output;
 use page::Socket;
 use target::ReplayTarget;
+
+/// A longer argument, such as a link, is not repeated.
+const NAME_MAX: usize = 60;
 
 /// A lesson, with the argument that names it.
 struct NamedLesson {
@@ -41,7 +48,18 @@ struct NamedLesson {
     written: Arc<Lesson>,
 }
 
+impl NamedLesson {
+    /// Returns the name for a line of output.
+    fn short_name(&self) -> &str {
+        if self.name.len() > NAME_MAX { &self.lesson.file } else { &self.name }
+    }
+}
+
 pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
+    // A dry run prints a line for each lesson, which is progress enough.
+    if !args.dry_run {
+        progress::begin_phases("reading the lesson");
+    }
     let on = ReplayTarget::of(args)?;
     args.check_for(&on)?;
     let mut lessons = Vec::new();
@@ -62,18 +80,15 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::list(&lessons, &on, args);
     }
-    let mut output = Output::open(args.format(), args.output.as_deref())?;
+    let mut output = Output::open(args)?;
     interruption::stop_gracefully(&on)?;
     let mut outcomes = Vec::new();
     for named in &lessons {
-        let report = play::replay(named, &on, args, socket.as_mut())
+        let findings = play::replay(named, &on, args, socket.as_mut())
             .map_err(|failure| interruption::explain(failure, &on))?;
-        outcomes.push(report.outcome);
-        let is_refused = report.seeds == 0;
-        if args.output.is_some() || args.format() != ReportFormat::Text {
-            hashslot::output::to_stderr(&SkippedStep::list("not done: ", &report.not_done));
-        }
-        output.add(report)?;
+        outcomes.push(findings.report.outcome);
+        let is_refused = findings.report.seeds == 0;
+        output.add(Ending::new(named, findings))?;
         if let Some(other) = is_refused.then(|| on.alternative(&named.lesson)).flatten() {
             errln!("Or play it on new nodes, which can do all its steps: use --on {other}");
         }

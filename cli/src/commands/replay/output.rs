@@ -7,20 +7,22 @@ use std::path::{Path, PathBuf};
 use hashslot::failure::Failure;
 use hashslot::file::{self, Mode};
 use hashslot::output;
-use hashslot::real::diff::{Paint, Report, page};
-use hashslot::terminal::{Style, Terminal};
+use hashslot::real::diff::{Report, page};
+use hashslot::terminal::Terminal;
+use hashslot_core::lesson::Colour;
 
-use super::ReportFormat;
+use super::ending::Ending;
+use super::{ReplayArgs, ReportFormat};
 
 const REPORT: Mode = Mode::Replace("a report of `replay`", &is_report);
+/// The text in a file does not depend on the terminal.
+const FILE: Terminal = Terminal { colour: Colour::Plain, width: 80 };
 
 /// Whether a file starts like a report in one of the three formats.
 fn is_report(bytes: &[u8]) -> bool {
     let head = String::from_utf8_lossy(&bytes[..bytes.len().min(4_096)]);
-    let is_text = head
-        .lines()
-        .nth(1)
-        .is_some_and(|it| it.contains(" ms, compared with ") || it.starts_with("  not played on "));
+    // The verdict follows the conclusion, which can be long.
+    let is_text = Report::is_text(&String::from_utf8_lossy(bytes));
     let is_json = head.starts_with("{\"lesson\":") && head.contains(",\"against\":{\"target\":");
     is_text || is_json || head.contains("<title>Lessons on a real cluster</title>")
 }
@@ -28,13 +30,14 @@ fn is_report(bytes: &[u8]) -> bool {
 pub struct Output {
     form: ReportFormat,
     file: Option<PathBuf>,
-    reports: Vec<Report>,
+    has_details: bool,
+    endings: Vec<Ending>,
 }
 
 impl Output {
     /// Checks that the file can be written before anything is started.
-    pub fn open(form: ReportFormat, file: Option<&Path>) -> Result<Output, Failure> {
-        if let Some(path) = file {
+    pub fn open(args: &ReplayArgs) -> Result<Output, Failure> {
+        if let Some(path) = &args.output {
             file::check(path, REPORT)?;
             let is_new = !path.exists();
             let opened = File::options().append(true).create(true).open(path);
@@ -43,19 +46,27 @@ impl Output {
                 fs::remove_file(path).map_err(|error| unwritable(path, &error))?;
             }
         }
-        Ok(Output { form, file: file.map(Path::to_owned), reports: Vec::new() })
+        Ok(Output {
+            form: args.format(),
+            file: args.output.clone(),
+            has_details: args.details,
+            endings: Vec::new(),
+        })
     }
 
-    pub fn add(&mut self, report: Report) -> Result<(), Failure> {
-        if self.file.is_none() {
-            match self.form {
-                ReportFormat::Text => print(&painted(&report, Terminal::stdout()))?,
-                ReportFormat::Json => print(&json(&report)?)?,
-                // The HTML page is written only when all reports are complete.
-                ReportFormat::Html => {}
-            }
+    pub fn add(&mut self, ending: Ending) -> Result<(), Failure> {
+        // The person at the terminal sees the ending, wherever the report goes.
+        if self.file.is_none() && self.form == ReportFormat::Text {
+            print(&ending.text(Terminal::stdout(), self.has_details))?;
+        } else {
+            output::to_stderr(&ending.text(Terminal::stderr(), self.has_details));
         }
-        self.reports.push(report);
+
+        // A file and an HTML page are written only when all reports are complete.
+        if self.file.is_none() && self.form == ReportFormat::Json {
+            print(&json(&ending.findings.to_data())?)?;
+        }
+        self.endings.push(ending);
         Ok(())
     }
 
@@ -69,18 +80,20 @@ impl Output {
         let written = file::write(path, self.whole()?.as_bytes(), REPORT);
         written.or_else(|failure| {
             // Print the reports, so that they are not lost with the file.
-            for report in &self.reports {
-                print(&painted(report, Terminal::stdout()))?;
+            for ending in &self.endings {
+                print(&ending.text(Terminal::stdout(), self.has_details))?;
             }
             Err(Failure::usage(format!("{failure}; name another file with --out")))
         })
     }
 
     fn whole(&self) -> Result<String, Failure> {
+        let endings = self.endings.iter();
+        let reports = endings.clone().map(|ending| ending.findings.to_data());
         match self.form {
-            ReportFormat::Text => Ok(self.reports.iter().map(Report::plain).collect()),
-            ReportFormat::Json => self.reports.iter().map(json).collect(),
-            ReportFormat::Html => Ok(page(&self.reports)),
+            ReportFormat::Text => Ok(endings.map(|it| it.text(FILE, self.has_details)).collect()),
+            ReportFormat::Json => reports.map(|report| json(&report)).collect(),
+            ReportFormat::Html => Ok(page(&reports.collect::<Vec<_>>())),
         }
     }
 }
@@ -92,15 +105,6 @@ fn unwritable(path: &Path, error: &io::Error) -> Failure {
 
 fn json(report: &Report) -> Result<String, Failure> {
     Ok(serde_json::to_string(report)? + "\n")
-}
-
-fn painted(report: &Report, terminal: Terminal) -> String {
-    report.text(&Paint {
-        good: &|text| terminal.paint(Style::Good, text),
-        bad: &|text| terminal.paint(Style::Bad, text),
-        strong: &|text| terminal.paint(Style::Strong, text),
-        dim: &|text| terminal.paint(Style::Dim, text),
-    })
 }
 
 fn print(text: &str) -> Result<(), Failure> {

@@ -1,18 +1,20 @@
 //! One replay: plan, play, undo, compare.
 
 use std::thread;
+use std::time::Duration;
 
 use hashslot::failure::Failure;
 use hashslot::progress;
 use hashslot::real::diff::{
-    self, Outcome, Recording, Report, Simulated, SkippedStep, Stopped, TargetInfo, play_observed,
-    simulate_all,
+    self, Outcome, Recording, Report, Simulated, Stopped, TargetInfo, play_observed, simulate_all,
 };
 use hashslot::real::{Cluster, Destination, LiveError, LiveResult, ReplayPlan, stop};
 use hashslot_core::doctor::Release;
 
 use super::cleanup::finish;
+use super::ending::Findings;
 use super::page::{self, Socket};
+use super::stalls::StallMeter;
 use super::transcript::{Transcript, print_plan};
 use super::{NamedLesson, ReplayArgs, ReplayTarget, target_failure};
 
@@ -21,41 +23,69 @@ pub fn replay(
     on: &ReplayTarget,
     args: &ReplayArgs,
     socket: Option<&mut Socket>,
-) -> Result<Report, Failure> {
-    progress::set("planning");
+) -> Result<Findings, Failure> {
+    progress::begin_phases("planning");
     let mut plan =
         ReplayPlan::new(&named.lesson, on.open(args)?, args.fast).map_err(target_failure)?;
     if stop::is_requested() {
         return Err(Failure::Interrupted);
     }
-    let mut report = match (plan.obstacles.is_empty(), socket) {
-        (true, Some(socket)) => page::play(&mut plan, named, args, socket)?,
+
+    let mut findings = match (plan.obstacles.is_empty(), socket) {
+        (true, Some(socket)) => Findings::of(page::play(&mut plan, named, args, socket)?),
         (true, None) => play(&mut plan, named, args)?,
-        (false, _) => {
-            with_comparison(&plan, |sides| Report::refused(sides, plan.obstacles.clone()))
-        }
+        (false, _) => Findings::of(with_comparison(&plan, |sides| {
+            Report::refused(sides, plan.obstacles.clone())
+        })),
     };
+    progress::end_phases();
+
+    let report = &mut findings.report;
     report.against.target = on.to_string();
     report.again = args.rerun_command(&named.name, on);
     report.node_timeout_ms = plan.setup.config.node_timeout_ms;
     if plan.release.is_some_and(|release| release.is_valkey) {
         report.server = "Valkey";
     }
-    Ok(report)
+    Ok(findings)
 }
 
-fn play(plan: &mut ReplayPlan, named: &NamedLesson, args: &ReplayArgs) -> Result<Report, Failure> {
+fn play(
+    plan: &mut ReplayPlan,
+    named: &NamedLesson,
+    args: &ReplayArgs,
+) -> Result<Findings, Failure> {
     print_plan(plan);
     let (mut cluster, simulated) = start(plan)?;
+
     let mut transcript = Transcript::new(plan, &simulated, &named.written, args.step);
-    let recording = play_observed(&mut cluster, &plan.lesson, plan.pace, &mut transcript);
+    let meter = StallMeter::start();
+    let recording = play_observed(&mut cluster, &plan.lesson, plan.pace, &mut transcript).ok();
+    let stalls = meter.stop();
+
+    // Undoing comes first: the comparison can take long, and needs no node.
     let finished = finish(cluster, plan, args);
-    conclude(recording.ok().map(|recording| compare(plan, &recording, &simulated)), finished)
+    let report = recording.as_ref().map(|recording| compare(plan, recording, &simulated));
+    let mut findings = with_cleanup(report, finished)?;
+
+    if let (Some(recording), Some(first)) = (&recording, findings.report.first()) {
+        findings.stall = stalls.longest_before(end_of_step(recording, first.step));
+    }
+    transcript.close(findings.report.outcome);
+    Ok(findings)
+}
+
+/// Returns the time from the start of a run to the end of one of its steps.
+fn end_of_step(recording: &Recording, index: usize) -> Duration {
+    let steps = &recording.steps[..=index];
+    steps.iter().map(|step| Duration::from_micros(step.came.spent.micros())).sum()
 }
 
 pub fn compare(plan: &ReplayPlan, recording: &Recording, simulated: &Simulated) -> Report {
-    progress::set("comparing");
+    progress::begin_phases("comparing with the simulator");
     let mut report = with_comparison(plan, |sides| diff::report(sides, recording, simulated));
+    progress::end_phases();
+
     // Whatever has stopped the run, such as a foreign key, may have caused differences before.
     if matches!(plan.destination, Destination::Existing(_)) && !report.not_done.is_empty() {
         report.outcome = Outcome::Incomplete;
@@ -64,43 +94,54 @@ pub fn compare(plan: &ReplayPlan, recording: &Recording, simulated: &Simulated) 
 }
 
 /// Adds the result of [`finish`] to the report. An interrupted run has none.
-pub fn conclude(report: Option<Report>, finished: LiveResult) -> Result<Report, Failure> {
+fn with_cleanup(report: Option<Report>, finished: LiveResult) -> Result<Findings, Failure> {
     match (report, finished) {
         (None, Ok(())) => Err(Failure::Interrupted),
         (None, Err(error)) => Err(Failure::usage(error.to_string())),
-        (Some(report), Ok(())) => Ok(report),
-        (Some(mut report), Err(error)) => {
-            let (action, why) = ("undoing".to_owned(), error.to_string());
-            report.not_done.push(SkippedStep { line: 0, action, why });
-            Ok(Report { outcome: Outcome::Incomplete, ..report })
+        (Some(report), Ok(())) => Ok(Findings::of(report)),
+        (Some(report), Err(error)) => {
+            let report = Report { outcome: Outcome::Incomplete, ..report };
+            Ok(Findings { failed_undo: Some(error), ..Findings::of(report) })
         }
     }
 }
 
+/// Like [`with_cleanup`], but lists a failed undo among the steps that were not done.
+pub fn conclude(report: Option<Report>, finished: LiveResult) -> Result<Report, Failure> {
+    with_cleanup(report, finished).map(|findings| findings.to_data())
+}
+
 /// Gets both sides ready.
 pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
-    let simulate = |plan: &ReplayPlan| {
-        with_comparison(plan, |sides| simulate_all(&sides)).map_err(|Stopped| {
-            target_failure(LiveError::invalid("the simulated cluster does not form"))
-        })
-    };
     if matches!(plan.destination, Destination::Existing(_)) {
-        progress::set("simulating a cluster like yours");
+        progress::phase("simulating a cluster like yours");
         let simulated = simulate(plan)?;
+        progress::phase("preparing your cluster");
         return Ok((plan.start().map_err(target_failure)?, simulated));
     }
-    progress::set("starting the nodes");
+
+    progress::phase("starting the nodes and forming the cluster");
     let (simulated, cluster) = thread::scope(|scope| {
         // Simulate in parallel, since forming the real cluster is mostly waiting.
         let simulating = scope.spawn(|| simulate(plan));
         let cluster = plan.start();
+        progress::phase("simulating the lesson, to compare it later");
         (simulating.join().expect("the simulator does not panic"), cluster)
     });
+
+    // The server in an image is known only once it runs.
     let mut cluster = cluster.map_err(target_failure)?;
     let first = cluster.nodes().ports().first().copied();
     let info = first.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
     let is_other_server = plan.follow(Release::read(&info.unwrap_or_default()));
     Ok((cluster, if is_other_server { simulate(plan)? } else { simulated? }))
+}
+
+fn simulate(plan: &ReplayPlan) -> Result<Simulated, Failure> {
+    let simulated = with_comparison(plan, |sides| simulate_all(&sides));
+    simulated.map_err(|Stopped| {
+        target_failure(LiveError::invalid("the simulated cluster does not form"))
+    })
 }
 
 /// Passes the inputs of the comparison to `action`. [`replay`] adds the command line's parts.

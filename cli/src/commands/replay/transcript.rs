@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::real::diff::{Observer, Simulated, StepResult, command_of, lines_of};
+use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of};
 use hashslot::real::{Access, Destination, ExistingTarget, ReplayPlan, Target, stop};
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot::{output, progress};
@@ -72,6 +72,8 @@ pub struct Transcript<'a> {
     is_stepping: bool,
     /// The lines that have begun, and all lines.
     position: (usize, usize),
+    /// Whether a simulated reply was shown beside a real one.
+    has_shown_other_reply: bool,
 }
 
 impl<'a> Transcript<'a> {
@@ -81,6 +83,7 @@ impl<'a> Transcript<'a> {
         written: &Lesson,
         is_stepping: bool,
     ) -> Self {
+        progress::end_phases();
         if is_stepping {
             errln!("Press Enter to run each step. Time goes on for the nodes while you wait.\n");
         }
@@ -93,6 +96,16 @@ impl<'a> Transcript<'a> {
             begun: Instant::now(),
             is_stepping,
             position,
+            has_shown_other_reply: false,
+        }
+    }
+
+    /// Settles the doubt that a simulated reply has raised, if the verdict would contradict it.
+    pub fn close(self, outcome: Outcome) {
+        if self.has_shown_other_reply && outcome == Outcome::Equal {
+            let text = "The lines marked \"simulator\" came from timing. With the measured times \
+                of this run, the simulator gives the real replies too.";
+            errln!("{}\n", prose::sentence(text, &self.terminal, "").join("\n"));
         }
     }
 
@@ -102,15 +115,21 @@ impl<'a> Transcript<'a> {
         }
     }
 
-    fn print_difference(&self, step: &Step, simulated: &[String]) {
-        let spec = Some(command_of(step)).filter(|args| !args.is_empty()).and_then(spec_of);
-        let simulated = if simulated.is_empty() { &["(no output)".to_owned()] } else { simulated };
-        match spec.is_some_and(|spec| self.plan.leaves_out.contains(&spec.name)) {
-            true => {
-                self.print(Style::Dim, "", &["(not compared: it depends on your data)".to_owned()])
-            }
-            false => self.print(Style::Bad, "simulator: ", simulated),
+    fn print_difference(&mut self, step: &Step, simulated: &[String]) {
+        let spec = step.sent_command().and_then(|args| spec_of(&args));
+        if spec.is_some_and(|spec| self.plan.leaves_out.contains(&spec.name)) {
+            return self.note("(not compared: it depends on your data)");
         }
+
+        // This is no verdict yet, so it is not red: these runs lack the times of the real one.
+        let simulated = if simulated.is_empty() { &["(no output)".to_owned()] } else { simulated };
+        self.print(Style::Emphasis, "simulator: ", simulated);
+        self.note("(this may only be timing: the verdict at the end decides)");
+        self.has_shown_other_reply = true;
+    }
+
+    fn note(&self, text: &str) {
+        self.print(Style::Dim, "", &[text.to_owned()]);
     }
 }
 

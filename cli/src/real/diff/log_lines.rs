@@ -1,5 +1,7 @@
 //! Normalizes log lines by removing the parts that differ between runs.
 
+use super::host::is_about_host;
+
 /// Prefixes of log lines unrelated to the cluster: client connections, startup and persistence.
 const IGNORED_PREFIXES: &[&str] = &[
     "Accepted ",
@@ -16,10 +18,8 @@ const IGNORED_PREFIXES: &[&str] = &[
     "oO0OoO0OoO0Oo",
     "Redis version=",
     "Configuration loaded",
-    "monotonic clock:",
     "Running mode=",
     "Server initialized",
-    "WARNING",
     "Ready to accept connections",
     "Node configuration loaded",
     "No cluster configuration found",
@@ -33,9 +33,9 @@ const AOF_ERRORS: [&str; 2] =
 const BEFORE_DATE: &str = "Next failover delay: I will not start a failover before";
 
 /// Replaces the numbers, IDs and dates in a log line with tokens. Returns `None` for a line that is
-/// unrelated to the cluster.
+/// unrelated to the cluster, or describes the host.
 pub fn kind_of(text: &str) -> Option<String> {
-    if IGNORED_PREFIXES.iter().any(|lead| text.starts_with(lead)) {
+    if is_about_host(text) || IGNORED_PREFIXES.iter().any(|lead| text.starts_with(lead)) {
         return None;
     }
     if text.ends_with(OVERFLOW) {

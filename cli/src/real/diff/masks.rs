@@ -46,7 +46,7 @@ const MASKS: &[(&[&str], Mask)] = &[
     (&["cluster", "migration"], migration),
     (&["cluster", "slot-stats"], slot_stats),
     (&["cluster", "links"], |reply| sorted_list(reply, link)),
-    (&["config", "get"], sort_pairs),
+    (&["config", "get"], |reply| sort_pairs(zero_fields(reply, &["dir"]))),
     (&["pubsub", "channels"], |reply| sorted_list(reply, |item| item)),
     (&["pubsub", "shardchannels"], |reply| sorted_list(reply, |item| item)),
     (&["role"], role),

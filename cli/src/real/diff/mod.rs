@@ -9,7 +9,7 @@
 //! - [`Stage`] is the interface to a real cluster. Both sides run a lesson into a [`Recording`], at
 //!   the speed set by [`Pace`].
 //! - Replies, log lines and node views are recorded; [`masked`] and [`kind_of`] remove what differs
-//!   between runs.
+//!   between runs, and `host` what differs between machines.
 //! - [`differences`] aligns the recordings, checks numeric bounds and assigns a [`Rule`].
 //! - [`Report`] holds the result, in human- and machine-readable form.
 
@@ -17,6 +17,7 @@ mod bounds;
 mod cli_output;
 mod compared_text;
 mod difference;
+mod host;
 mod log_lines;
 mod masks;
 mod real_run;
@@ -42,6 +43,8 @@ pub use log_lines::kind_of;
 pub use masks::{masked, nodes};
 pub use real_run::{Stage, real as play_on};
 pub use recording::{RecordedStep, Recording, Stopped};
+#[doc(hidden)]
+pub use report::Layout;
 pub use report::{Outcome, Paint, Report, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
 pub use seeds::{Simulated, report, simulate_all};

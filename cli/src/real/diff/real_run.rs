@@ -7,16 +7,18 @@ use std::time::Instant;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Lesson, Version};
+use hashslot_core::node::spec_of;
 use hashslot_core::sim::client::ClientNote;
 use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::store::Reply;
 
 use super::cli_output::compared_output;
+use super::host;
 use super::log_lines::kind_of;
 use super::recording::{Logged, Recording, StepResult, Stopped, lets_time_pass, record};
 use super::simulated::with_relative_times;
 use super::snapshot::take_snapshot;
-use crate::real::error::LiveError;
+use crate::real::error::{LiveError, LiveErrorKind};
 use crate::real::observe::{LogLine, Stamp};
 use crate::real::plan::Pace;
 use crate::real::plan::step_output::{StepOutput, command_of};
@@ -144,30 +146,59 @@ impl<T: Stage> RealRun<'_, T> {
         let took = SimDuration::from_micros(begun.elapsed().as_micros() as u64);
         let was_silent = matches!(step, Step::Restart { .. }) && self.target.is_silent_in_restart();
         let mut came = StepResult { took, was_silent, ..StepResult::default() };
-        let (mut said, mut of_redis_cli) = (Vec::new(), Vec::new());
+
+        let mut said = Vec::new();
+        let mut of_redis_cli = Vec::new();
         for ObservedNote { client, kind, note } in noted {
             came.printed.extend(note.lines(&prompt_name(&client), kind));
-            said.extend(StepOutput::of(client, &note).map(|one| one.shown(command_of(step))));
+            if let Some(mut output) = StepOutput::of(client, &note) {
+                if let StepOutput::Answered { reply, .. } = &mut output {
+                    self.allow_for_host(step, reply, &mut came);
+                }
+                said.push(output.shown(command_of(step)));
+            }
             if let ClientNote::Process(note) = note {
                 of_redis_cli.push(note);
             }
         }
         said.extend(compared_output(step, &of_redis_cli));
-        if let Err(err) = verdict {
-            came.printed.push(format!("(refused) {err}"));
-            said.push(StepOutput::Refused(err.to_string()).shown(&[]));
-            let is_in_vain = matches!(step, Step::RunUntil { .. });
-            came.not_done = (!is_in_vain).then(|| err.to_string());
+
+        if let Err(error) = verdict {
+            came.printed.push(format!("(refused) {error}"));
+            said.push(StepOutput::Refused(error.to_string()).shown(&[]));
+
+            // A condition that stays false is a result, and is compared like a reply. Any other
+            // error means that the step was not played.
+            let stayed_false =
+                matches!(step, Step::RunUntil { .. }) && error.kind() == LiveErrorKind::Timeout;
+            came.not_done = (!stayed_false).then(|| error.to_string());
         }
         came.said.push(said);
-        let (ports, target) = (self.target.ports(), &mut *self.target);
-        came.looks.push(take_snapshot(&ports, |port, words| target.ask(port, words)));
+
+        let ports = self.target.ports();
+        came.looks.push(take_snapshot(&ports, |port, words| self.target.ask(port, words)));
         if self.reads_logs && lets_time_pass(action) {
             let logged = self.new_lines();
             came.has_logs = logged.is_some();
             came.logged = logged.unwrap_or_default();
         }
         came
+    }
+
+    /// Keeps the host's limit of open files from counting as a difference.
+    fn allow_for_host(&self, step: &Step, reply: &mut Reply, came: &mut StepResult) {
+        let spec = step.sent_command().and_then(|args| spec_of(&args));
+        match spec.map(|spec| spec.name) {
+            Some("config|set") => came.not_done = host::obstacle(reply).map(str::to_owned),
+            Some("config|get") => {
+                for log in self.target.ports().into_iter().filter_map(|it| self.target.log(it)) {
+                    if let Some(reduced) = host::reduced_maxclients(&log) {
+                        host::restore_maxclients(reply, reduced);
+                    }
+                }
+            }
+            _ => {}
+        }
     }
 
     /// Skips the log lines written before the lesson began.
@@ -189,5 +220,45 @@ impl<T: Stage> RealRun<'_, T> {
             }
         }
         Some(with_relative_times(lines))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A target on which every step ends with one error.
+    struct Failing(LiveError);
+
+    impl Stage for Failing {
+        fn ports(&self) -> Vec<Port> {
+            Vec::new()
+        }
+
+        fn apply(&mut self, _: &Step) -> (Vec<ObservedNote>, Result<(), LiveError>) {
+            (Vec::new(), Err(self.0.clone()))
+        }
+
+        fn ask(&mut self, _: Port, _: &[&str]) -> Option<Reply> {
+            None
+        }
+
+        fn log(&self, _: Port) -> Option<Vec<LogLine>> {
+            None
+        }
+    }
+
+    fn is_played(line: &str, error: LiveError) -> bool {
+        let target = &mut Failing(error);
+        let mut run = RealRun { target, seen: BTreeMap::new(), reads_logs: false };
+        run.perform(&Line::parse(line).unwrap()).not_done.is_none()
+    }
+
+    #[test]
+    fn only_a_wait_that_times_out_counts_as_played() {
+        let wait = "$ run until 7004 is master";
+        assert!(is_played(wait, LiveError::timeout("it did not come true in time")));
+        assert!(!is_played(wait, LiveError::refused("the run has ended")));
+        assert!(!is_played("$ restart 7004", LiveError::timeout("it does not start")));
     }
 }

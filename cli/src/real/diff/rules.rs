@@ -18,6 +18,21 @@ pub struct Rule {
     pub row: &'static str,
 }
 
+impl Rule {
+    /// Tells a person why the differences that [`explained_by`] gives this rule are expected.
+    pub(super) fn explanation(&self) -> &'static str {
+        if *self == LOG {
+            "The simulator does not log child processes, their files, or clients that go away."
+        } else if *self == SLOW_EXIT {
+            "A real process takes a moment to die, so its peers can still reach it briefly."
+        } else if *self == SLOW_START {
+            "A real process takes a moment to start, so its peers can see events in another order."
+        } else {
+            "Real nodes can do these things in either order."
+        }
+    }
+}
+
 const fn rule(section: &'static str, row: &'static str) -> Rule {
     Rule { section, row }
 }

@@ -70,19 +70,36 @@ pub struct Difference {
     pub rule: &'static Rule,
     /// Whether `rule` documents this difference as expected.
     pub is_explained: bool,
-    /// For a reply: `expected` and `observed` as redis-cli prints them, if that tells them apart.
+    /// For a reply: `expected` and `observed` as redis-cli prints them.
     #[serde(skip)]
-    printed: Option<(Vec<String>, String)>,
+    printed: Option<PrintedReplies>,
 }
 
 impl Difference {
-    /// Returns the simulated values and the real one, in the form for a person.
-    pub(crate) fn readable(&self) -> (&[String], &str) {
+    /// Returns the simulated values and the real one, as redis-cli prints them.
+    pub(crate) fn printed(&self) -> (&[String], &str) {
         match &self.printed {
-            Some((expected, observed)) => (expected, observed),
+            Some(printed) => (&printed.expected, &printed.observed),
             None => (&self.expected, &self.observed),
         }
     }
+
+    /// Whether the real reply prints like a simulated one, and differs only in the protocol.
+    pub(crate) fn is_hidden_in_print(&self) -> bool {
+        self.printed.as_ref().is_some_and(|printed| printed.are_alike)
+    }
+
+    /// Returns the printed values, or the compared ones if printing hides the difference.
+    pub(crate) fn readable(&self) -> (&[String], &str) {
+        if self.is_hidden_in_print() { (&self.expected, &self.observed) } else { self.printed() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct PrintedReplies {
+    expected: Vec<String>,
+    observed: String,
+    are_alike: bool,
 }
 
 /// A difference with its context, before a rule is assigned to it.
@@ -143,7 +160,7 @@ pub fn differences(
                 expected: one.expected.iter().map(|text| sanitize(text)).collect(),
                 observed: sanitize(&one.observed),
                 at_ms: one.at_ms,
-                printed: (one.kind == Kind::Reply).then(|| sides.printed_replies(index)).flatten(),
+                printed: (one.kind == Kind::Reply).then(|| sides.printed_replies(index)),
             });
         }
     }
@@ -206,16 +223,16 @@ impl<'a> Comparison<'a> {
         })
     }
 
-    fn printed_replies(&self, index: usize) -> Option<(Vec<String>, String)> {
-        let text = |taken: &RecordedStep| sanitize(&shown(&taken.came.printed));
+    fn printed_replies(&self, index: usize) -> PrintedReplies {
         // Replies that differ only in masked parts count as one.
         let first_like = |taken: &RecordedStep| {
             let said = taken.came.said.first();
-            self.simulated_steps(index).find(|other| other.came.said.first() == said).map(text)
+            self.simulated_steps(index).find(|other| other.came.said.first() == said).map(printed)
         };
         let expected: Vec<String> = self.simulated_steps(index).filter_map(first_like).collect();
-        let observed = text(&self.real.steps[index]);
-        (!expected.contains(&observed)).then(|| (tally(expected.into_iter()), observed))
+        let observed = printed(&self.real.steps[index]);
+        let are_alike = expected.contains(&observed);
+        PrintedReplies { expected: tally(expected.into_iter()), observed, are_alike }
     }
 
     fn check_timing(&self, index: usize) -> Option<Mismatch<'a>> {
@@ -417,6 +434,14 @@ const NOTHING: &str = "nothing";
 fn sanitize(text: &str) -> String {
     let shown = |c: char| if c.is_control() && c != '\n' { '\u{fffd}' } else { c };
     text.chars().map(shown).collect()
+}
+
+/// Returns the output of a step for a person.
+fn printed(taken: &RecordedStep) -> String {
+    match (&taken.action, &taken.came.printed[..]) {
+        (Line::Step(Step::RunUntil { .. }), []) => "it came true".to_owned(),
+        (_, lines) => sanitize(&shown(lines).replace("\r\n", "\n")),
+    }
 }
 
 fn shown(said: &[String]) -> String {

@@ -4,7 +4,7 @@
 
 use std::fmt::Write;
 
-use super::text::{place_of, rule_of};
+use super::text::place_of;
 use super::{Difference, Outcome, Report};
 
 const STYLE: &str = "\
@@ -101,6 +101,11 @@ fn table(out: &mut String, heading: &str, differences: &[Difference]) {
         );
     }
     put(out, "</tbody>\n</table>");
+}
+
+/// Formats the reference to a difference's rule in `tests/EVIDENCE.md`.
+fn rule_of(one: &Difference) -> String {
+    format!("tests/EVIDENCE.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
 }
 
 fn put(out: &mut String, text: &str) {

@@ -1,6 +1,10 @@
 //! The result of a comparison: as data, terminal text or HTML.
 
+mod columns;
+mod contrast;
 mod html;
+#[cfg(test)]
+mod tests;
 mod text;
 
 use std::collections::BTreeSet;
@@ -14,7 +18,7 @@ use super::recording::Recording;
 use super::snapshot::SHARD_IDS;
 use super::{Plan, RecordedStep, SEEDS, SkippedStep};
 pub use html::page;
-pub use text::Paint;
+pub use text::{Layout, Paint};
 
 /// A description of the real target that a lesson ran on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]

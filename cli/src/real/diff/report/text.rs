@@ -1,15 +1,34 @@
-//! Renders a comparison report as terminal text.
+//! Renders a report for a person.
+//!
+//! The order is that of urgency: what is left to do on the user's cluster, the lesson's conclusion,
+//! and one line of verdict. A good run ends there. After any other verdict come its reason and
+//! what to try.
 
 use std::collections::BTreeSet;
-use std::fmt::Write;
+use std::time::Duration;
 
+use super::columns::wrapped;
 use super::{Difference, Outcome, Report, SkippedStep};
 use crate::plural::counted;
 use crate::real::diff::Kind;
+use crate::real::error::LiveError;
 use crate::terminal::sanitize;
 
-/// Maximum number of differences listed after the first.
-const OTHERS_MAX: usize = 8;
+/// The most line numbers that are listed for one obstacle.
+const LINES_MAX: usize = 8;
+const WIDTH_DEFAULT: usize = 80;
+/// The shortest stall that is evidence of a busy machine: Redis checks its timers this often.
+const STALL_MIN: Duration = Duration::from_millis(100);
+
+const LEFT_TO_DO: &str = "LEFT TO DO: your cluster still has changes of this replay";
+const CONCLUSION: &str = "What to remember";
+
+// The endings of the line of verdict.
+const AGREE: &str = "agree with the simulator";
+const DIFFER: &str = "differ from the simulator";
+const NOT_PLAYED: &str = "nothing was started or changed";
+const NOT_UNDONE: &str = "not every change could be undone";
+const NOT_FINISHED: &str = "not every step could be played";
 
 /// Styling functions for report text; each returns its input with colour applied.
 pub struct Paint<'a> {
@@ -17,6 +36,36 @@ pub struct Paint<'a> {
     pub bad: &'a dyn Fn(&str) -> String,
     pub strong: &'a dyn Fn(&str) -> String,
     pub dim: &'a dyn Fn(&str) -> String,
+}
+
+/// What the text of a report shows beyond the comparison, and how.
+pub struct Layout<'a> {
+    /// What the user calls the lesson.
+    pub name: &'a str,
+    /// The line width, in columns.
+    pub width: usize,
+    /// Whether to show every difference, also the explained ones.
+    pub has_details: bool,
+    /// Why the user's cluster still has changes of the replay.
+    pub failed_undo: Option<&'a LiveError>,
+    /// The lines of the lesson's conclusion.
+    pub conclusion: &'a [String],
+    /// The longest time that this machine stalled before the first difference, as measured.
+    pub stall: Duration,
+}
+
+impl<'a> Layout<'a> {
+    /// Returns the layout that shows only the comparison.
+    pub fn bare(name: &'a str) -> Layout<'a> {
+        Layout {
+            name,
+            width: WIDTH_DEFAULT,
+            has_details: false,
+            failed_undo: None,
+            conclusion: &[],
+            stall: Duration::ZERO,
+        }
+    }
 }
 
 impl Report {
@@ -37,93 +86,203 @@ impl Report {
     }
 
     pub fn text(&self, paint: &Paint) -> String {
-        let mut out = String::new();
-        let word = match self.outcome {
-            Outcome::Equal => (paint.good)(self.word()),
-            Outcome::Different | Outcome::Incomplete => (paint.bad)(self.word()),
-        };
-        let (target, version) = (&self.against.target, &self.against.version);
-        let pace = format!("node-timeout {} ms", self.node_timeout_ms);
-        let target = format!("{target} ({})", format!("{} {version}", self.server).trim_end());
-        let about = match self.seeds {
-            0 => format!("not played on {target}; nothing was started or changed"),
-            seeds => {
-                format!("{} lines on {target}, {pace}, compared with {seeds} seeds", self.steps)
-            }
-        };
-        put(&mut out, &format!("{word}  {}", self.lesson));
-        put(&mut out, &(paint.dim)(&format!("  {about}")));
-        for warning in &self.against.warnings {
-            put(&mut out, &format!("  warning: {warning}"));
-        }
-        out.push_str(&SkippedStep::list("not done: ", &self.not_done));
-        if let Some(first) = self.first() {
-            put(&mut out, &(paint.strong)("  The first difference"));
-            self.difference(&mut out, first, paint);
-        }
-        self.others(&mut out);
-        if !self.differences.is_empty()
-            && self.differences.iter().all(|one| one.kind != Kind::Reply)
-        {
-            put(
-                &mut out,
-                "  Every reply was equal. A busy machine can change times, logs and views.",
-            );
-        }
-        for (count, one) in self.explanations() {
-            let what = counted(count, "difference", "differences");
-            let place = format!("{}, {}", place_of(one), one.place);
-            put(&mut out, &format!("  explained: {what}, the first in {place}"));
-            put(&mut out, &format!("    target: {}", one.observed));
-            put(&mut out, &format!("    by: {}", rule_of(one)));
-        }
-        if self.outcome != Outcome::Equal && self.seeds > 0 {
-            put(&mut out, &format!("  again: {}", self.again));
-        }
-        out
+        self.render(paint, &Layout::bare(&self.lesson))
     }
 
-    /// Returns, for each explaining rule, the number of differences it explains and the first of
-    /// them.
-    fn explanations(&self) -> Vec<(usize, &Difference)> {
-        let mut found: Vec<(usize, &Difference)> = Vec::new();
-        for one in &self.explained {
-            match found.iter_mut().find(|(_, first)| first.rule == one.rule) {
-                Some((count, _)) => *count += 1,
-                None => found.push((1, one)),
-            }
+    #[doc(hidden)]
+    pub fn render(&self, paint: &Paint, layout: &Layout) -> String {
+        let mut writer = Writer { report: self, paint, layout, out: String::new() };
+        writer.left_to_do();
+        writer.conclusion();
+        writer.verdict();
+        writer.first_difference();
+        if layout.has_details && self.seeds > 0 {
+            writer.details();
         }
-        found
+        writer.advice();
+        writer.out
     }
 
-    fn difference(&self, out: &mut String, one: &Difference, paint: &Paint) {
-        put(out, &format!("    {}: {}", place_of(one), one.action));
-        let time = one.at_ms.map(|ms| format!(", {ms} ms after the first line of the step"));
-        put(out, &format!("    {}{}", one.place, time.unwrap_or_default()));
-        let (expected, observed) = one.readable();
-        for expected in expected {
-            put_block(out, "simulator: ", expected, paint.good);
+    /// Whether a text is the report of this or an earlier release. A document that only quotes a
+    /// report is not.
+    #[doc(hidden)]
+    pub fn is_text(text: &str) -> bool {
+        let mut lines = text.lines();
+        let first = lines.next().unwrap_or_default();
+        if [LEFT_TO_DO, CONCLUSION].contains(&first) {
+            return lines.any(is_verdict);
         }
-        put_block(out, "target:    ", observed, paint.bad);
-        put(out, &format!("    likely rule: {}", rule_of(one)));
+
+        // Earlier releases described the run in the second line.
+        let second = lines.next().unwrap_or_default();
+        is_verdict(first)
+            || second.contains(" ms, compared with ")
+            || second.starts_with("  not played on ")
+    }
+}
+
+fn is_verdict(line: &str) -> bool {
+    let words = ["equal  ", "different  ", "incomplete  "];
+    let endings = [AGREE, DIFFER, NOT_PLAYED, NOT_UNDONE, NOT_FINISHED];
+    words.iter().any(|word| line.starts_with(word)) && endings.iter().any(|end| line.ends_with(end))
+}
+
+/// The text of one report, while it is written.
+pub(super) struct Writer<'a> {
+    report: &'a Report,
+    pub paint: &'a Paint<'a>,
+    pub layout: &'a Layout<'a>,
+    out: String,
+}
+
+impl Writer<'_> {
+    fn left_to_do(&mut self) {
+        let Some(error) = self.layout.failed_undo else { return };
+        self.line(&(self.paint.bad)(LEFT_TO_DO));
+
+        // The message has commands to copy, so it is not wrapped.
+        for line in error.to_string().lines() {
+            self.line(&format!("  {}", sanitize(line)));
+        }
+        self.line("");
     }
 
-    fn others(&self, out: &mut String) {
-        let others = self.differences.len().saturating_sub(1);
-        if others == 0 {
+    fn conclusion(&mut self) {
+        // After any other verdict, the real servers have not shown what the lesson concludes.
+        if self.report.outcome != Outcome::Equal || self.layout.conclusion.is_empty() {
             return;
         }
-        put(out, &format!("  {others} more, perhaps caused by the first:"));
-        for one in self.differences.iter().skip(1).take(OTHERS_MAX) {
-            let (expected, observed) = one.readable();
-            let observed = observed.lines().next().unwrap_or_default();
-            let expected = expected.first().map_or("", |text| text.lines().next().unwrap_or(""));
-            let sides = format!("target {observed}; simulator {expected}");
-            put(out, &format!("    {}: {}: {sides}", place_of(one), one.place));
+        self.line(&(self.paint.strong)(CONCLUSION));
+        for line in self.layout.conclusion {
+            self.line(line);
         }
-        if others > OTHERS_MAX {
-            put(out, "    ... (all of them: --report json)");
+        self.line("");
+    }
+
+    fn verdict(&mut self) {
+        let report = self.report;
+        let target = &report.against.target;
+        let server = format!("{} {}", report.server, report.against.version);
+        let server = server.trim_end();
+
+        let meaning = match report.outcome {
+            Outcome::Equal => format!("the real servers ({server}) {AGREE}"),
+            Outcome::Different => format!("the real servers ({server}) {DIFFER}"),
+            Outcome::Incomplete if self.layout.failed_undo.is_some() => NOT_UNDONE.to_owned(),
+            Outcome::Incomplete if report.seeds == 0 => {
+                format!("not played on {target} ({server}); {NOT_PLAYED}")
+            }
+            Outcome::Incomplete => NOT_FINISHED.to_owned(),
+        };
+        let paint = if report.outcome == Outcome::Equal { self.paint.good } else { self.paint.bad };
+        let sentence = sanitize(&format!("{}: {meaning}", self.layout.name));
+        self.line(&format!("{}  {sentence}", paint(report.word())));
+
+        for warning in &report.against.warnings {
+            self.line(&format!("  warning: {warning}"));
         }
+        self.out.push_str(&SkippedStep::list("not done: ", &report.not_done));
+    }
+
+    fn first_difference(&mut self) {
+        let Some(first) = self.report.first() else { return };
+        self.heading("The first difference");
+        self.difference(first);
+
+        let others = self.report.differences.len() - 1;
+        if others > 0 && !self.layout.has_details {
+            let others = counted(others, "more difference", "more differences");
+            self.line("");
+            self.wrap("  ", &format!("It may have caused {others}: add --details to see all."));
+        }
+    }
+
+    fn details(&mut self) {
+        let report = self.report;
+        for one in report.differences.iter().skip(1) {
+            self.heading("A later difference");
+            self.difference(one);
+        }
+
+        self.heading("The comparison");
+        let Report { steps, node_timeout_ms, seeds, .. } = report;
+        let target = &report.against.target;
+        let run = format!(
+            "{steps} lines on {target}, node-timeout {node_timeout_ms} ms, compared with {seeds} \
+             simulated runs."
+        );
+        self.wrap("  ", &sanitize(&run));
+
+        for row in report.explaining_rules() {
+            let explained = Vec::from_iter(report.explained.iter().filter(|it| it.rule.row == row));
+            self.explained(&explained);
+        }
+    }
+
+    /// Lists the differences that one rule explains.
+    fn explained(&mut self, differences: &[&Difference]) {
+        let count = counted(differences.len(), "explained difference", "explained differences");
+        self.heading(&count);
+        self.wrap("  ", differences[0].rule.explanation());
+
+        for one in differences {
+            // The line may be missing on either side.
+            let (simulated, real) = one.printed();
+            let sides = format!("real: {real}; simulated: {}", simulated.join(" or "));
+            self.wrap("  - ", &format!("{}, {}. {sides}", place_of(one), one.place));
+        }
+    }
+
+    fn advice(&mut self) {
+        let report = self.report;
+        if report.outcome != Outcome::Different {
+            return;
+        }
+        self.heading("What to try");
+
+        let stall = self.layout.stall;
+        if stall >= STALL_MIN {
+            let busy = format!(
+                "This machine was busy: it held up hashslot for {} ms before the difference, and \
+                 may have held up the nodes too. Stop other work first.",
+                stall.as_millis()
+            );
+            self.wrap("  - ", &busy);
+        }
+
+        self.wrap("  - ", "Run it again. A difference that comes from chance does not return:");
+        self.line(&format!("      {}", sanitize(&report.again)));
+
+        let has_other_reply = report.differences.iter().any(|one| one.kind == Kind::Reply);
+        if report.is_fast && !has_other_reply {
+            self.wrap(
+                "  - ",
+                "Leave out --fast. It gives the nodes less time than the lesson does.",
+            );
+        }
+        self.wrap(
+            "  - ",
+            "If the difference returns, trust the real servers. Add `--report html --out \
+             report.html`, and send that file with a bug report.",
+        );
+    }
+
+    fn heading(&mut self, text: &str) {
+        self.line("");
+        self.line(&(self.paint.strong)(text));
+    }
+
+    /// Writes a paragraph after `lead`, and indents its other lines equally.
+    pub(super) fn wrap(&mut self, lead: &str, text: &str) {
+        let indent = " ".repeat(lead.len());
+        let rows = wrapped(text, self.layout.width.saturating_sub(lead.len()));
+        for (index, row) in rows.iter().enumerate() {
+            self.line(&format!("{}{row}", if index == 0 { lead } else { &indent }));
+        }
+    }
+
+    pub(super) fn line(&mut self, text: &str) {
+        self.out.extend([text, "\n"]);
     }
 }
 
@@ -131,19 +290,23 @@ impl SkippedStep {
     /// Lists each reason once, with the first step that it concerns and the lines of the others.
     #[doc(hidden)]
     pub fn list(lead: &str, steps: &[SkippedStep]) -> String {
-        let (mut out, mut listed) = (String::new(), BTreeSet::new());
+        let mut out = String::new();
+        let mut listed = BTreeSet::new();
         for first in steps.iter().filter(|step| listed.insert(&step.why)) {
             let others = steps.iter().filter(|step| step.why == first.why).skip(1);
             let lines: Vec<String> = others.map(|step| step.line.to_string()).collect();
             let also = match lines.len() {
                 0 => String::new(),
-                1..=OTHERS_MAX => format!("  (also {})", lines.join(", ")),
+                1..=LINES_MAX => format!("  (also {})", lines.join(", ")),
                 count => format!("  (and {count} more)"),
             };
             let place =
                 if first.line == 0 { String::new() } else { format!("line {}: ", first.line) };
-            put(&mut out, &sanitize(&format!("  {lead}{place}{}{also}", first.action)));
-            put_block(&mut out, "", &first.why, &sanitize);
+
+            out.extend([&sanitize(&format!("  {lead}{place}{}{also}", first.action)), "\n"]);
+            for line in first.why.lines() {
+                out.extend(["    ", &sanitize(line), "\n"]);
+            }
         }
         out
     }
@@ -154,21 +317,5 @@ pub(super) fn place_of(one: &Difference) -> String {
     match one.line {
         0 => "after the last line".to_owned(),
         line => format!("line {line}"),
-    }
-}
-
-/// Formats the reference to a difference's rule in `tests/EVIDENCE.md`.
-pub(super) fn rule_of(one: &Difference) -> String {
-    format!("tests/EVIDENCE.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
-}
-
-fn put(out: &mut String, line: &str) {
-    writeln!(out, "{line}").expect("a string takes all");
-}
-
-fn put_block(out: &mut String, lead: &str, text: &str, paint: &dyn Fn(&str) -> String) {
-    for (index, line) in text.lines().enumerate() {
-        let lead = if index == 0 { lead.to_owned() } else { " ".repeat(lead.len()) };
-        put(out, &format!("    {lead}{}", paint(line)));
     }
 }

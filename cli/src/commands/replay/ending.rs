@@ -1,0 +1,77 @@
+//! The end of one replay, for a person and for a program.
+
+use std::time::Duration;
+
+use hashslot::real::LiveError;
+use hashslot::real::diff::{Layout, Paint, Report, SkippedStep};
+use hashslot::terminal::{Style, Terminal};
+use hashslot_core::lesson::Markdown;
+
+use super::{NamedLesson, conclusion};
+use crate::prose;
+
+const INDENT: &str = "  ";
+
+/// What a replay has found, and what it has left behind.
+#[derive(Clone)]
+pub struct Findings {
+    pub report: Report,
+    /// Why the user's cluster still has changes of the replay.
+    pub failed_undo: Option<LiveError>,
+    /// The longest time that this machine stalled before the first difference.
+    pub stall: Duration,
+}
+
+impl Findings {
+    pub fn of(report: Report) -> Findings {
+        Findings { report, failed_undo: None, stall: Duration::ZERO }
+    }
+
+    /// Returns the report for JSON and HTML, which list a failed undo among the steps not done.
+    pub fn to_data(&self) -> Report {
+        let mut report = self.report.clone();
+        if let Some(error) = &self.failed_undo {
+            let action = "undoing".to_owned();
+            report.not_done.push(SkippedStep { line: 0, action, why: error.to_string() });
+        }
+        report
+    }
+}
+
+/// The findings of a replay, with what a person needs to know of its lesson.
+pub struct Ending {
+    pub findings: Findings,
+    name: String,
+    conclusion: Markdown,
+}
+
+impl Ending {
+    pub fn new(named: &NamedLesson, findings: Findings) -> Ending {
+        let conclusion = conclusion::of(&named.written);
+        Ending { findings, name: named.short_name().to_owned(), conclusion }
+    }
+
+    pub fn text(&self, terminal: Terminal, has_details: bool) -> String {
+        let paint = Paint {
+            good: &|text| terminal.paint(Style::Good, text),
+            bad: &|text| terminal.paint(Style::Bad, text),
+            strong: &|text| terminal.paint(Style::Strong, text),
+            dim: &|text| terminal.paint(Style::Dim, text),
+        };
+        let layout = Layout {
+            name: &self.name,
+            width: terminal.width,
+            has_details,
+            failed_undo: self.findings.failed_undo.as_ref(),
+            conclusion: &self.conclusion_lines(terminal),
+            stall: self.findings.stall,
+        };
+        self.findings.report.render(&paint, &layout)
+    }
+
+    fn conclusion_lines(&self, terminal: Terminal) -> Vec<String> {
+        let narrower = Terminal { width: terminal.width - INDENT.len(), ..terminal };
+        let lines = prose::lines(&self.conclusion, &narrower);
+        lines.iter().map(|line| format!("{INDENT}{line}").trim_end().to_owned()).collect()
+    }
+}
