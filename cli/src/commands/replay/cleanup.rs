@@ -19,13 +19,12 @@ pub fn finish_with_report(
 ) -> Result<UndoReport, LiveError> {
     errln!("");
     if args.keep {
-        let nodes = cluster.nodes();
-        let doors = nodes.ports().into_iter().filter_map(|port| nodes.door(port));
-        let doors: Vec<String> = doors.map(|door| door.to_string()).collect();
+        let addresses = cluster.ports().into_iter().filter_map(|port| cluster.dial_addr(port));
+        let addresses: Vec<String> = addresses.map(|address| address.to_string()).collect();
         errln!(
             "Left running: {}, at {}. `hashslot clean` ends them.",
-            nodes.describe(),
-            doors.join(", ")
+            cluster.describe(),
+            addresses.join(", ")
         );
     }
 

@@ -1,5 +1,7 @@
-//! The executor on an existing cluster: each step is checked, written to the journal, and undone at
-//! the end.
+//! Guards a user's cluster: each step is checked, and written to the journal before it runs.
+//!
+//! The planner has checked the same steps on a simulated twin. They are checked again here, on the
+//! real nodes, because an application or an operator may have changed the cluster since.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -9,7 +11,7 @@ use hashslot_core::sim::step::{Port, Step};
 
 use super::undo::apply_settings;
 use crate::real::backend::existing::journal::{Change, Journal, Original};
-use crate::real::backend::{ExistingTarget, settings};
+use crate::real::backend::{Backend, ExistingTarget, settings};
 use crate::real::error::{LiveError, LiveResult, bail, ensure};
 use crate::real::observe::keys::keys_of;
 use crate::real::observe::query::{NodeQuery, Settings};
@@ -41,27 +43,21 @@ impl Cluster {
         review: Review,
         twin: World,
     ) -> Result<Cluster, LiveError> {
-        let (nodes, loan) = match target.lent_containers()? {
+        let mut loan = None;
+        let backend: Box<dyn Backend> = match target.lent_containers()? {
             Some(mut containers) => {
                 containers.prepare(&review.faults)?;
-                let loan = containers.loan();
-                (Box::new(containers) as _, Some(loan))
+                loan = Some(containers.loan());
+                Box::new(containers)
             }
-            None => (target.guest_nodes(), None),
+            None => target.guest_nodes(),
         };
-        let mut cluster = Cluster::new(nodes, twin, &target.dialer);
+        let mut cluster = Cluster::new(backend, twin, &target.dialer);
         cluster.admin = target.admin();
-        let mut translator = Translator::new(review.keys.clone());
+        cluster.register_members(target, &review)?;
+
+        // From here on, dropping the cluster undoes what the journal lists.
         let members = &target.captured.members;
-        for node in members {
-            let Some(namesake) = cluster.reference.node(node.port) else {
-                bail!(Invalid, "the twin lacks {}", node.port)
-            };
-            cluster.names.add_id(node.id, namesake.id());
-            cluster.ids.insert(node.port, node.id);
-            translator.add(node.port, node.place, node.announced.clone());
-        }
-        cluster.names.existing = Some(translator);
         let is_lent = loan.is_some();
         cluster.safeguard = Some(Safeguard {
             safety: Safety::new(target.access.clone(), review.keys.all_real().cloned().collect()),
@@ -71,10 +67,28 @@ impl Cluster {
             terminated: BTreeSet::new(),
             is_halted: false,
         });
+
         if is_lent {
-            members.iter().try_for_each(|node| cluster.configure_lent(node.port))?;
+            for node in members {
+                cluster.configure_lent(node.port)?;
+            }
         }
         Ok(cluster)
+    }
+
+    /// Maps the cluster's IDs, addresses and keys to those of the script.
+    fn register_members(&mut self, target: &ExistingTarget, review: &Review) -> LiveResult {
+        let mut translator = Translator::new(review.keys.clone());
+        for node in &target.captured.members {
+            let Some(counterpart) = self.reference.node(node.port) else {
+                bail!(Invalid, "the twin lacks {}", node.port)
+            };
+            self.names.add_id(node.id, counterpart.id());
+            self.ids.insert(node.port, node.id);
+            translator.add(node.port, node.place, node.announced.clone());
+        }
+        self.names.existing = Some(translator);
+        Ok(())
     }
 
     pub(crate) fn is_existing(&self) -> bool {
@@ -82,21 +96,28 @@ impl Cluster {
     }
 
     pub(super) fn execute_guarded(&mut self, step: &Step) -> LiveResult {
-        let result = self.admit(step).and_then(|is_change| {
-            self.execute(step)?;
-            let is_pending =
-                matches!(step, Step::Command { client, .. } if self.clients.is_waiting(client));
-            ensure!(
-                !(is_change && is_pending),
-                Unreachable,
-                "the node does not answer, so its state is not known"
-            );
-            Ok(())
-        });
+        let result = self.admit_and_execute(step);
+
+        // A condition that does not come true is a result. Any other failure ends the run.
         if let Some(safeguard) = &mut self.safeguard {
             safeguard.is_halted |= result.is_err() && !step.only_waits();
         }
         result
+    }
+
+    fn admit_and_execute(&mut self, step: &Step) -> LiveResult {
+        let is_change_by_guest = self.admit(step)?;
+        self.execute(step)?;
+
+        // The command may still run, so the checks of the next step would rest on a guess.
+        let is_pending =
+            matches!(step, Step::Command { client, .. } if self.clients.is_waiting(client));
+        ensure!(
+            !(is_change_by_guest && is_pending),
+            Timeout,
+            "the node does not answer, so its state is not known"
+        );
+        Ok(())
     }
 
     /// Checks a step and writes it down. Returns whether it is a guest's change of the cluster.
@@ -105,35 +126,37 @@ impl Cluster {
         let Some(guard) = self.safeguard.as_mut().filter(|guard| !guard.is_halted) else {
             bail!(Refused, "the run has ended")
         };
+
+        // First the step's words: the allow-list, the owner's terms, and the lesson's own keys.
         let effect = guard.review.effect_of(step, &self.reference)?;
         let mut client = None;
         if let Step::Command { client: name, args, .. } = step {
-            ensure!(
-                keys_of(args).all(|key| guard.review.keys.real(key).is_some()),
-                Refused,
-                "this key is not in the plan"
-            );
+            let are_keys_ours = keys_of(args).all(|key| guard.review.keys.real(key).is_some());
+            ensure!(are_keys_ours, Refused, "this key is not in the plan");
             client = self.clients.get(name);
         }
-        let node = guard.safety.check(step, &effect, client, &mut self.admin)?;
+
+        // Then the present state of the cluster.
+        let changed_node = guard.safety.check(step, &effect, client, &mut self.admin)?;
         let is_lent = guard.journal.original.loan.is_some();
         if is_lent && effect != Effect::Reads {
             guard.require_unused(&running, &mut self.admin)?;
         }
+
         if let Step::Terminate(node) = step {
             guard.terminated.insert(*node);
         }
-        guard.record(&effect, node)?;
-        Ok(!is_lent && node.is_some())
+        guard.record(&effect, changed_node)?;
+        Ok(!is_lent && changed_node.is_some())
     }
 
     /// Finds a restarted node of a lent cluster, whose published port may have changed.
     pub(super) fn reconnect(&mut self, node: Port) -> LiveResult {
-        if let (Some(door), Some(existing)) =
-            (self.backend.dial_addr(node), &mut self.names.existing)
+        if let Some(address) = self.backend.dial_addr(node)
+            && let Some(existing) = &mut self.names.existing
         {
-            existing.set_door(node, door.into());
-            self.admin.set_door(node, door.into());
+            existing.set_door(node, address.into());
+            self.admin.set_door(node, address.into());
         }
         self.configure_lent(node)
     }
@@ -142,17 +165,17 @@ impl Cluster {
     fn configure_lent(&mut self, node: Port) -> LiveResult {
         let Some(guard) = &mut self.safeguard else { return Ok(()) };
         guard.terminated.remove(&node);
+
+        // All settings are recorded, since a restart loses what the owner has set at run time.
         let mut wanted = guard.settings[&node].clone();
-        // All of them, since a restart loses whatever the owner has set at run time.
         let change = Change::Settings(node, wanted.clone());
         if !guard.journal.changes.contains(&change) {
             guard.journal.record(change)?;
         }
+
         let timing = settings::of_a_setup(self.reference.setup());
-        guard.journal.record(Change::Configured(
-            node,
-            timing.iter().map(|(name, _)| name.clone()).collect(),
-        ))?;
+        let names = timing.iter().map(|(name, _)| name.clone()).collect();
+        guard.journal.record(Change::Configured(node, names))?;
         wanted.extend(timing);
         self.admin.poll(BUSY_MAX, |admin| apply_settings(admin, node, &wanted))
     }
@@ -171,9 +194,11 @@ impl Safeguard {
         Ok(())
     }
 
+    /// Writes to the journal what a step with this effect may change.
     fn record(&mut self, effect: &Effect, node: Option<Port>) -> LiveResult {
         let has_keys = self.journal.changes.iter().any(|change| matches!(change, Change::Keys(_)));
         let change = match *effect {
+            // The first write records all keys of the lesson.
             Effect::Writes | Effect::Intrudes(_) if !has_keys => {
                 Some(Change::Keys(self.safety.own.iter().cloned().collect()))
             }
