@@ -1,18 +1,14 @@
 //! The end of a replay: undoes the changes to an existing cluster, or removes our own nodes.
 
 use hashslot::progress;
-use hashslot::real::{Cluster, LiveError, LiveResult, ReplayPlan, UndoReport};
+use hashslot::real::{Cluster, LiveError, ReplayPlan, UndoReport};
 
 use super::ReplayArgs;
 use crate::errln;
 
-/// Undoes the changes to an existing cluster, or removes our own nodes.
-pub fn finish(cluster: Cluster, plan: &ReplayPlan, args: &ReplayArgs) -> LiveResult {
-    finish_with_report(cluster, plan, args).map(drop)
-}
-
-/// Like [`finish`], but also returns what it has printed about the undo.
-pub fn finish_with_report(
+/// Undoes the changes to an existing cluster, or removes our own nodes. Returns what it has
+/// printed about the undo.
+pub fn finish(
     mut cluster: Cluster,
     plan: &ReplayPlan,
     args: &ReplayArgs,

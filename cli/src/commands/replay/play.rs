@@ -32,7 +32,7 @@ pub fn replay(
     }
 
     let mut findings = match (plan.obstacles.is_empty(), socket) {
-        (true, Some(socket)) => Findings::of(page::play(&mut plan, named, args, socket)?),
+        (true, Some(socket)) => page::play(&mut plan, named, args, socket)?,
         (true, None) => play(&mut plan, named, args)?,
         (false, _) => Findings::of(with_comparison(&plan, |sides| {
             Report::refused(sides, plan.obstacles.clone())
@@ -64,7 +64,7 @@ fn play(
     let stalls = meter.stop();
 
     // Undoing comes first: the comparison can take long, and needs no node.
-    let finished = finish(cluster, plan, args);
+    let finished = finish(cluster, plan, args).map(drop);
     let report = recording.as_ref().map(|recording| compare(plan, recording, &simulated));
     let mut findings = with_cleanup(report, finished)?;
 
@@ -94,7 +94,7 @@ pub fn compare(plan: &ReplayPlan, recording: &Recording, simulated: &Simulated) 
 }
 
 /// Adds the result of [`finish`] to the report. An interrupted run has none.
-fn with_cleanup(report: Option<Report>, finished: LiveResult) -> Result<Findings, Failure> {
+pub fn with_cleanup(report: Option<Report>, finished: LiveResult) -> Result<Findings, Failure> {
     match (report, finished) {
         (None, Ok(())) => Err(Failure::Interrupted),
         (None, Err(error)) => Err(Failure::usage(error.to_string())),
@@ -106,11 +106,6 @@ fn with_cleanup(report: Option<Report>, finished: LiveResult) -> Result<Findings
     }
 }
 
-/// Like [`with_cleanup`], but lists a failed undo among the steps that were not done.
-pub fn conclude(report: Option<Report>, finished: LiveResult) -> Result<Report, Failure> {
-    with_cleanup(report, finished).map(|findings| findings.to_data())
-}
-
 /// Gets both sides ready.
 pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
     if matches!(plan.destination, Destination::Existing(_)) {
@@ -120,7 +115,7 @@ pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
         return Ok((plan.start().map_err(target_failure)?, simulated));
     }
 
-    progress::phase("starting the nodes and forming the cluster");
+    progress::phase("starting the nodes");
     let (simulated, cluster) = thread::scope(|scope| {
         // Simulate in parallel, since forming the real cluster is mostly waiting.
         let simulating = scope.spawn(|| simulate(plan));
@@ -131,7 +126,7 @@ pub fn start(plan: &mut ReplayPlan) -> Result<(Cluster, Simulated), Failure> {
 
     // The server in an image is known only once it runs.
     let mut cluster = cluster.map_err(target_failure)?;
-    let first = cluster.nodes().ports().first().copied();
+    let first = cluster.ports().first().copied();
     let info = first.and_then(|port| cluster.ask_text(port, &["INFO", "server"]));
     let is_other_server = plan.follow(Release::read(&info.unwrap_or_default()));
     Ok((cluster, if is_other_server { simulate(plan)? } else { simulated? }))

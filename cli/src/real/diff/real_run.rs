@@ -11,6 +11,7 @@ use hashslot_core::node::spec_of;
 use hashslot_core::sim::client::ClientNote;
 use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::store::Reply;
+use hashslot_lesson::transcript::refusal_line;
 
 use super::cli_output::compared_output;
 use super::host;
@@ -51,7 +52,7 @@ impl Stage for Cluster {
     }
 
     fn ports(&self) -> Vec<Port> {
-        self.nodes().ports()
+        Cluster::ports(self)
     }
 
     fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, Result<(), LiveError>) {
@@ -68,7 +69,8 @@ impl Stage for Cluster {
             line.text = self.names().text_to_script(line.text.as_bytes()).into_owned();
             line
         };
-        (!self.is_existing()).then(|| self.nodes().log(node).into_iter().map(in_script).collect())
+        let text = self.backend.logs().ok()?.log_text(node);
+        Some(text.lines().filter_map(LogLine::parse).map(in_script).collect())
     }
 }
 
@@ -164,7 +166,7 @@ impl<T: Stage> RealRun<'_, T> {
         said.extend(compared_output(step, &of_redis_cli));
 
         if let Err(error) = verdict {
-            came.printed.push(format!("(refused) {error}"));
+            came.printed.push(refusal_line(&error));
             said.push(StepOutput::Refused(error.to_string()).shown(&[]));
 
             // A condition that stays false is a result, and is compared like a reply. Any other

@@ -65,7 +65,7 @@ impl<'a> Watched<'a> {
 
 impl Stage for Watched<'_> {
     fn ports(&self) -> Vec<Port> {
-        self.cluster.nodes().ports()
+        self.cluster.ports()
     }
 
     fn apply(&mut self, step: &Step) -> (Vec<ObservedNote>, LiveResult) {

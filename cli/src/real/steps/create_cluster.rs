@@ -14,6 +14,7 @@ use hashslot_core::sim::bootstrap::{sentinels, slots_of};
 use hashslot_core::sim::step::Port;
 use hashslot_core::store::Reply;
 
+use crate::progress;
 use crate::real::backend::settings::PING_PERIOD;
 use crate::real::error::LiveError;
 use crate::real::steps::Cluster;
@@ -30,6 +31,7 @@ const REPL_DELAYS: [&str; 2] = ["repl-diskless-sync-delay", PING_PERIOD];
 /// Forms the cluster or Sentinel deployment of `setup` from fresh nodes, and waits until it is
 /// ready.
 pub fn create_cluster(cluster: &mut Cluster, setup: &Setup) -> Result<(), LiveError> {
+    progress::phase("forming the cluster");
     if setup.empty > 0 || setup.nodes() == 0 {
         thread::sleep(EMPTY_NODE_UPTIME);
         return Ok(());

@@ -7,6 +7,7 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::node::Version;
 use hashslot_core::sim::condition::Condition;
 use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step};
+use hashslot_lesson::transcript::refusal_line;
 
 use super::cluster::prompt_name;
 use super::{Cluster, ObservedNote};
@@ -34,7 +35,7 @@ impl Cluster {
         };
 
         if let Err(error) = result {
-            printed.push(format!("(refused) {error}"));
+            printed.push(refusal_line(&error));
         }
         printed
     }

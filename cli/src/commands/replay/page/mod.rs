@@ -7,14 +7,15 @@ use std::sync::Arc;
 
 use hashslot::failure::Failure;
 use hashslot::progress;
-use hashslot::real::diff::{Outcome, Report, play_observed};
+use hashslot::real::diff::{Outcome, play_observed};
 use hashslot::real::{Destination, Drift, ReplayPlan, UndoReport, Watched, stop};
 use hashslot::serve::real::{ReplayControl, ReplayServer};
 use hashslot_core::lab::setup_of;
 use hashslot_watch::{Item, Phase, Remark};
 
-use super::cleanup::finish_with_report;
-use super::play::{compare, conclude, start};
+use super::cleanup::finish;
+use super::ending::Findings;
+use super::play::{compare, start, with_cleanup};
 use super::transcript::{Transcript, print_plan};
 use super::{NamedLesson, ReplayArgs};
 pub use socket::Socket;
@@ -37,7 +38,7 @@ pub fn play(
     named: &NamedLesson,
     args: &ReplayArgs,
     socket: &mut Socket,
-) -> Result<Report, Failure> {
+) -> Result<Findings, Failure> {
     print_plan(plan);
     let control = Arc::new(ReplayControl::new(plan.lesson.front.title.clone()));
     let (listener, history) = (socket.announced(&args.page)?, Arc::default());
@@ -68,7 +69,7 @@ pub fn play(
 
     // The page shows the undoing, but not the removal of our own nodes.
     let _polling = is_existing.then_some(polling);
-    let finished = finish_with_report(cluster, plan, args);
+    let finished = finish(cluster, plan, args);
     let remarks = match &finished {
         Err(_) => vec![Remark::NotRestored],
         Ok(undo) if is_existing => remarks_on(undo),
@@ -76,7 +77,7 @@ pub fn play(
         Ok(_) => vec![Remark::Removed],
     };
     control.end(remarks.into_iter().map(Remark::message).collect());
-    conclude(report, finished.map(drop))
+    with_cleanup(report, finished.map(drop))
 }
 
 /// Sums up a complete undo. The terminal has the details.
