@@ -1,17 +1,20 @@
 //! Turns a share link, a `.lab` file or a `.session` file into lessons that real nodes can play.
 //!
 //! `input` opens the run, `timeline` lists its steps, `ports` renames its nodes, and `waits`
-//! shortens its idle time. The input is untrusted. A lesson is built from typed steps, so no text
-//! of the user is ever parsed as Markdown.
+//! shortens its idle time. `own_reply` keeps what the user saw.
+//!
+//! The input is untrusted. A lesson is built from typed steps, so no text of the user is ever
+//! parsed as Markdown.
 
 mod input;
+mod own_reply;
 mod ports;
 #[cfg(test)]
 mod tests;
 mod timeline;
 mod waits;
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::sync::Arc;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -25,8 +28,9 @@ use hashslot_core::lesson::{
     Block, BlockTarget, Exchange, ExpectedLine, Lab, Lesson, Order, Stage,
 };
 use hashslot_core::sim::step::{Line, Setting};
-use hashslot_core::{Player, Port, Setup, Step, World};
+use hashslot_core::{Player, Port, Setup, Step, Version, World};
 
+pub use own_reply::OwnReply;
 use timeline::Item;
 
 const NODES_MAX: usize = 50;
@@ -37,31 +41,49 @@ const READING_MAX: Duration = Duration::from_secs(60);
 /// Warnings about the differences between a run and its lesson.
 type Notes = BTreeSet<String>;
 
-/// Returns a lesson for each run in a link or a saved file; `None` if `name` is neither.
-pub fn read(name: &OsStr) -> Result<Option<Vec<Arc<Lesson>>>, Failure> {
+/// A user's run, as real nodes can play it.
+#[derive(Debug)]
+pub struct SavedRun {
+    pub lesson: Arc<Lesson>,
+    pub own_replies: OwnReplies,
+}
+
+/// What the user saw in their own run. It is empty for a lesson, which nobody has run.
+#[derive(Debug, Default)]
+pub struct OwnReplies {
+    /// The server that the run simulated.
+    pub version: Version,
+    /// The replies, by the line of their step in the lesson.
+    pub by_line: BTreeMap<usize, OwnReply>,
+}
+
+/// Returns each run in a link or a saved file; `None` if `name` is neither.
+pub fn read(name: &OsStr) -> Result<Option<Vec<SavedRun>>, Failure> {
     let Some((file, texts)) = input::find(name)? else { return Ok(None) };
-    let (is_course, mut lessons) = (texts.len() > 1, Vec::new());
+    let is_course = texts.len() > 1;
+    let mut runs = Vec::new();
     for (text, number) in texts.into_iter().zip(1..) {
         let place = if is_course { format!("{file}, run {number}") } else { file.clone() };
         match convert_in_time(text)? {
-            Ok((lesson, notes)) => {
+            Ok((mut run, notes)) => {
                 for note in notes {
                     errln!("note: {place}: {}", sanitize(&note));
                 }
-                lessons.push(Arc::new(Lesson { file: file.clone(), ..lesson }));
+                Arc::make_mut(&mut run.lesson).file = file.clone();
+                runs.push(run);
             }
             Err(why) if is_course => errln!("skipped  {place}: {}", sanitize(&why.to_string())),
             Err(why) => return Err(Failure::usage(sanitize(&format!("{place}: {why}")))),
         }
     }
-    match lessons.is_empty() {
+    match runs.is_empty() {
         true => Err(Failure::usage(format!("no run in {file} can be replayed: name another file"))),
-        false => Ok(Some(lessons)),
+        false => Ok(Some(runs)),
     }
 }
 
 /// Fails after [`READING_MAX`]. The simulation cannot be cancelled, and ends with the process.
-fn convert_in_time(text: String) -> Result<Result<(Lesson, Notes), Failure>, Failure> {
+fn convert_in_time(text: String) -> Result<Result<(SavedRun, Notes), Failure>, Failure> {
     /// As much as the main thread has, for deeply nested Lua.
     const STACK_BYTES: usize = 8 << 20;
     let (sender, result) = mpsc::channel();
@@ -76,7 +98,7 @@ fn convert_in_time(text: String) -> Result<Result<(Lesson, Notes), Failure>, Fai
     })
 }
 
-fn convert(text: &str) -> Result<(Lesson, Notes), Failure> {
+fn convert(text: &str) -> Result<(SavedRun, Notes), Failure> {
     let mut notes = Notes::new();
     let lab = input::open(text, &mut notes)?;
     let player = lab.player().expect("the lab has opened the text");
@@ -101,8 +123,29 @@ fn convert(text: &str) -> Result<(Lesson, Notes), Failure> {
         items.retain(|item| Some(&item.step) != first.as_ref());
     }
     let items = with_settings(items, session.setup(), &lesson)?;
-    let steps = waits::shorten(&form(setup_of(&lesson.front))?, &items, &mut notes)?;
-    Ok((with_steps(lesson, steps), notes))
+    let groups = waits::shorten(&form(setup_of(&lesson.front))?, &items, &mut notes)?;
+    Ok((assemble(lesson, items, groups), notes))
+}
+
+/// Converts the text of a link or a `.session` file, for the tests of other modules.
+#[cfg(test)]
+pub fn run_of(text: &str) -> SavedRun {
+    convert(text).unwrap().0
+}
+
+/// Fills an empty lesson. `groups` has, for each of `items`, its step and then its waits.
+fn assemble(lesson: Lesson, items: Vec<Item>, groups: Vec<Vec<Step>>) -> SavedRun {
+    let mut steps = Vec::new();
+    let mut by_line = BTreeMap::new();
+    for (item, group) in items.into_iter().zip(groups) {
+        if let Some(reply) = item.reply {
+            by_line.insert(steps.len() + 1, reply);
+        }
+        steps.extend(group);
+    }
+
+    let own_replies = OwnReplies { version: lesson.front.version, by_line };
+    SavedRun { lesson: Arc::new(with_steps(lesson, steps)), own_replies }
 }
 
 fn form(setup: Setup) -> Result<World, Failure> {
@@ -142,14 +185,14 @@ fn with_settings(items: Vec<Item>, setup: &Setup, lesson: &Lesson) -> Result<Vec
     let stage = &lesson.front.cluster;
     let servers = stage.ports().into_iter().take((stage.node_count() - stage.sentinels).into());
     let mut all: Vec<Item> = servers.flat_map(configure).collect();
-    for Item { step, wait, promoted } in items {
+    for Item { step, reply, wait, promoted } in items {
         let started = match *step.without_address() {
             Step::AddNode(node) | Step::Restart { node, .. } | Step::Upgrade { node, .. } => {
                 Some(node)
             }
             _ => None,
         };
-        all.push(Item::new(step));
+        all.push(Item { reply, ..Item::new(step) });
         all.extend(started.into_iter().flat_map(configure));
         let last = all.last_mut().expect("a step has been added");
         (last.wait, last.promoted) = (wait, promoted);

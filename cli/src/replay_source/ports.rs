@@ -57,6 +57,8 @@ pub fn renumber(items: &mut [Item], world: &World, notes: &mut Notes) -> Result<
     let ports = Ports(names.zip((new..).filter_map(Port::new)).collect());
     for item in items {
         ports.nodes(&mut item.promoted);
+        let reply = item.reply.take();
+        item.reply = reply.and_then(|reply| reply.renamed(|lead, text| ports.after(lead, text)));
         ports.step(&mut item.step).map_err(|UnknownPorts| {
             Failure::usage(format!("`{}` needs its ports: start at port {new}", item.step))
         })?;

@@ -23,7 +23,7 @@ fn link(sandbox: Sandbox, lines: &[&str]) -> String {
 }
 
 fn steps(lines: &[&str]) -> Vec<String> {
-    let (lesson, _) = convert(&link(Sandbox::default(), lines)).unwrap();
+    let lesson = run_of(&link(Sandbox::default(), lines)).lesson;
     lesson.source.lines().map(str::to_owned).collect()
 }
 
@@ -46,8 +46,8 @@ fn a_visit_keeps_its_failover_and_loses_its_idle_time() {
         "30s",
         "> GET b",
     ];
-    let (lesson, notes) = convert(&link(Sandbox::default(), &lines)).unwrap();
-    let source = &lesson.source;
+    let (run, notes) = convert(&link(Sandbox::default(), &lines)).unwrap();
+    let source = &run.lesson.source;
     assert!(
         source.starts_with("> SET b 1\n$ run 1s\n$ kill 7000\n$ run until 7003 is master"),
         "{source}"
@@ -102,10 +102,53 @@ fn other_ports_are_renamed_but_values_are_not() {
         ("$ redis-cli -p 7002 SET 7001 <id 7001>", "$ redis-cli -p 7001 SET 7001 <id 7000>\n"),
         ("$ partition 7001 | 7002", "$ partition 7000 | 7001\n"),
     ];
-    let (lesson, _) = convert(&link(sandbox, &lines.map(|line| line.0))).unwrap();
+    let lesson = run_of(&link(sandbox, &lines.map(|line| line.0))).lesson;
     assert_eq!(lesson.source, lines.map(|line| line.1).concat());
-    let front = lesson.front;
+    let front = &lesson.front;
     assert_eq!((front.version, front.cluster.empty, front.cluster.seed), (Version::Valkey9, 1, 7));
+}
+
+/// Returns each step that has a reply of the user's own run, with that reply.
+fn own_replies(sandbox: Sandbox, lines: &[&str]) -> Vec<String> {
+    let run = run_of(&link(sandbox, lines));
+    let steps: Vec<&str> = run.lesson.source.lines().collect();
+    let replies = run.own_replies.by_line.iter();
+    replies.map(|(line, own)| format!("{}: {}", steps[line - 1], own.printed.join(", "))).collect()
+}
+
+#[test]
+fn the_replies_of_the_own_run_stay_with_their_steps() {
+    let lines = ["> SET b 1", "5s", "$ kill 7000", "40s", "7001> GET b", "1s", "7003> GET b"];
+    let expected =
+        ["> SET b 1: OK", "7001> GET b: (error) MOVED 3300 127.0.0.1:7003", "7003> GET b: \"1\""];
+    assert_eq!(own_replies(Sandbox::default(), &lines), expected);
+}
+
+#[test]
+fn an_own_reply_gets_the_new_ports_or_is_not_compared() {
+    let sandbox = Sandbox { first_port: 7001, ..Sandbox::default() };
+    let lines = [
+        "7002> GET b",
+        "7001> CLUSTER MYID",
+        "7004> ROLE",
+        "7001> ECHO 127.0.0.1:7002",
+        "> GET foo",
+    ];
+    let expected = [
+        "7001> GET b: (error) MOVED 3300 127.0.0.1:7000",
+        "> GET foo: -> Redirected to slot [12182] located at 127.0.0.1:7002, (nil)",
+    ];
+    assert_eq!(own_replies(sandbox, &lines), expected);
+}
+
+#[test]
+fn a_reply_that_the_user_did_not_wait_for_is_not_theirs() {
+    let reshard = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+                   --cluster-to <id 7001> --cluster-slots 100 --cluster-yes";
+    let count = |lines: &[&str]| own_replies(Sandbox::default(), lines).len();
+    assert_eq!(count(&[reshard, "20s", "$ kill 7000"]), 1);
+    assert_eq!(count(&[reshard, "50ms", "$ kill 7000"]), 0);
+    assert_eq!(count(&[reshard, "50ms"]), 0);
 }
 
 #[test]
@@ -119,7 +162,7 @@ fn settings_are_repeated_after_a_start() {
     let run = "hashslot session 1\ncluster masters=1 replicas=0\nsetting timeout 90\n\
                $ kill 7000\n$ restart 7000\n";
     let set = "$ config 7000 timeout 90\n";
-    assert_eq!(convert(run).unwrap().0.source, format!("{set}$ kill 7000\n$ restart 7000\n{set}"));
+    assert_eq!(run_of(run).lesson.source, format!("{set}$ kill 7000\n$ restart 7000\n{set}"));
 }
 
 #[test]
@@ -127,7 +170,7 @@ fn a_link_is_found_in_every_form() {
     let link = link(Sandbox::default(), &["$ kill 7000"]);
     let url = format!("https://lab.example/?a=b#{link}");
     let source =
-        |name: &OsStr| convert(&input::find(name).unwrap().unwrap().1[0]).unwrap().0.source;
+        |name: &OsStr| run_of(&input::find(name).unwrap().unwrap().1[0]).lesson.source.clone();
     for text in
         [format!(" '{link}' "), format!("#{link}\r\n"), format!("<{url}>"), url.replace('=', "%3D")]
     {
@@ -176,7 +219,7 @@ fn the_runs_of_every_release_are_read() {
     for release in releases {
         let [of_link, of_run] = [("links", "txt"), ("sessions", "session")].map(|(folder, end)| {
             let path = release.join(format!("{folder}/own-runs-and-answers.{end}"));
-            convert(&input::find(path.as_ref()).unwrap().unwrap().1[0]).unwrap().0.source
+            run_of(&input::find(path.as_ref()).unwrap().unwrap().1[0]).lesson.source.clone()
         });
         assert_eq!(of_link, of_run);
     }

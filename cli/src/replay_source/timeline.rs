@@ -8,11 +8,13 @@ use hashslot_core::{
     Condition, EventKind, Level, Port, Session, SimDuration, Step, Time, Trace, World,
 };
 
-use super::{Notes, STEPS_MAX, form};
+use super::{Notes, OwnReply, STEPS_MAX, form};
 
 /// A step, and the wait that follows it.
 pub struct Item {
     pub step: Step,
+    /// The step's reply in the user's run, if they saw it whole.
+    pub reply: Option<OwnReply>,
     pub wait: SimDuration,
     /// The replicas that became masters during the wait.
     pub promoted: Vec<Port>,
@@ -20,7 +22,7 @@ pub struct Item {
 
 impl Item {
     pub fn new(step: Step) -> Item {
-        Item { step, wait: SimDuration::ZERO, promoted: Vec::new() }
+        Item { step, reply: None, wait: SimDuration::ZERO, promoted: Vec::new() }
     }
 }
 
@@ -57,12 +59,17 @@ pub fn of(session: &Session, notes: &mut Notes) -> Result<Vec<Item>, Failure> {
             }
         }
     }
+    reader.drop_unfinished_reply();
     Ok(reader.items)
 }
 
 impl Reader<'_> {
     /// Applies a step that is interrupted at `stop`.
     fn step(&mut self, step: &Step, stop: Time) {
+        if !step.only_waits() {
+            self.drop_unfinished_reply();
+        }
+
         let (before, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
         let begun = self.world.begin(step, &mut trace);
         let is_refused = trace.from(0).any(|event| matches!(event.kind, EventKind::Refused(_)));
@@ -87,9 +94,19 @@ impl Reader<'_> {
             return;
         }
         self.overlap_tool();
-        self.items.push(Item::new(with_id_wildcards(step, &before)));
+        let reply = OwnReply::of(step, &before);
+        self.items.push(Item { reply, ..Item::new(with_id_wildcards(step, &before)) });
         let is_tool = matches!(step, Step::RedisCli(_) | Step::Answer(_));
         self.tool = (is_tool && outcome == WaitOutcome::ToTheStop).then_some(begun);
+    }
+
+    /// Forgets the last step's reply if the user did not wait for it. They never saw that reply,
+    /// or their next step may have changed it.
+    fn drop_unfinished_reply(&mut self) {
+        let now = self.world.now();
+        if let Some(last) = self.items.last_mut() {
+            last.reply.take_if(|reply| reply.ends_at > now);
+        }
     }
 
     /// Lets the next step begin while redis-cli works, if it did so in the run.

@@ -81,8 +81,12 @@ struct Part {
     state: Option<State>,
 }
 
-/// Returns the steps of `items` with the waits between them, for a cluster like `start`.
-pub fn shorten(start: &World, items: &[Item], notes: &mut Notes) -> Result<Vec<Step>, Failure> {
+/// Returns, for each of `items`, its step and then its waits, for a cluster like `start`.
+pub fn shorten(
+    start: &World,
+    items: &[Item],
+    notes: &mut Notes,
+) -> Result<Vec<Vec<Step>>, Failure> {
     let mut world = start.clone();
     let mut parts: Vec<Part> =
         items.iter().map(|item| Part::record(&mut world, item, notes)).collect();
@@ -106,13 +110,17 @@ pub fn shorten(start: &World, items: &[Item], notes: &mut Notes) -> Result<Vec<S
     if idle_ms >= 2_000 {
         notes.insert(format!("left out: {} seconds of idle time", idle_ms / 1_000));
     }
-    let steps = |Part { steps, wait, .. }| {
-        steps.into_iter().chain((wait > SimDuration::ZERO).then_some(Step::Run(wait)))
-    };
-    Ok(parts.into_iter().flat_map(steps).collect())
+    Ok(parts.into_iter().map(Part::into_steps).collect())
 }
 
 impl Part {
+    fn into_steps(mut self) -> Vec<Step> {
+        if self.wait > SimDuration::ZERO {
+            self.steps.push(Step::Run(self.wait));
+        }
+        self.steps
+    }
+
     /// Plays `item` with its full wait.
     fn record(world: &mut World, item: &Item, notes: &mut Notes) -> Part {
         let (mut steps, mut output) = (vec![item.step.clone()], play(world, &item.step));

@@ -9,6 +9,7 @@ mod dry_run;
 mod ending;
 mod interruption;
 mod output;
+mod own_run;
 mod page;
 mod play;
 mod stalls;
@@ -30,6 +31,7 @@ use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS};
 use hashslot_core::lesson::{Lesson, render_all};
 
 use crate::errln;
+use crate::replay_source::OwnReplies;
 pub use args::{ReplayArgs, ReportFormat};
 use ending::Ending;
 use output::Output;
@@ -46,6 +48,7 @@ struct NamedLesson {
     lesson: Arc<Lesson>,
     /// The lesson with its tasks, for their texts.
     written: Arc<Lesson>,
+    own_replies: OwnReplies,
 }
 
 impl NamedLesson {
@@ -125,24 +128,29 @@ fn built_in_names() -> Vec<OsString> {
 /// Reads the lessons that one argument names. None of their files may be the `output`.
 fn read_all(argument: &OsStr, output: Option<&Path>) -> Result<Vec<NamedLesson>, Failure> {
     let protect = |path| overwritten::refuse(("--out", output), ("LESSON", path));
-    let named = |name: &OsStr, lesson: Arc<Lesson>| {
+    let named = |name: &OsStr, lesson: Arc<Lesson>, own_replies| {
         lessons::refuse_incident(&lesson)?;
 
         Ok(NamedLesson {
             name: name.to_string_lossy().into_owned(),
             lesson: Arc::new(lesson.solved()),
             written: lesson,
+            own_replies,
         })
     };
     if let Some(runs) = crate::replay_source::read(argument)? {
         protect(Some(Path::new(argument)))?;
-        return runs.into_iter().map(|run| named(argument, run)).collect();
+        return runs.into_iter().map(|run| named(argument, run.lesson, run.own_replies)).collect();
     }
     let all = lessons::find_all(argument)?;
     all.iter().try_for_each(|found| protect(found.path.as_deref()))?;
-    all.iter()
-        .map(|found| named(found.path.as_deref().map_or(argument, Path::as_os_str), parse(found)?))
-        .collect()
+
+    let mut lessons = Vec::new();
+    for found in &all {
+        let name = found.path.as_deref().map_or(argument, Path::as_os_str);
+        lessons.push(named(name, parse(found)?, OwnReplies::default())?);
+    }
+    Ok(lessons)
 }
 
 fn parse(found: &LessonSource) -> Result<Arc<Lesson>, Failure> {

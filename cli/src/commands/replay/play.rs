@@ -16,7 +16,7 @@ use super::ending::Findings;
 use super::page::{self, Socket};
 use super::stalls::StallMeter;
 use super::transcript::{Transcript, print_plan};
-use super::{NamedLesson, ReplayArgs, ReplayTarget, target_failure};
+use super::{NamedLesson, ReplayArgs, ReplayTarget, own_run, target_failure};
 
 pub fn replay(
     named: &NamedLesson,
@@ -65,7 +65,7 @@ fn play(
 
     // Undoing comes first: the comparison can take long, and needs no node.
     let finished = finish(cluster, plan, args).map(drop);
-    let report = recording.as_ref().map(|recording| compare(plan, recording, &simulated));
+    let report = recording.as_ref().map(|recording| compare(plan, named, recording, &simulated));
     let mut findings = with_cleanup(report, finished)?;
 
     if let (Some(recording), Some(first)) = (&recording, findings.report.first()) {
@@ -81,7 +81,12 @@ fn end_of_step(recording: &Recording, index: usize) -> Duration {
     steps.iter().map(|step| Duration::from_micros(step.came.spent.micros())).sum()
 }
 
-pub fn compare(plan: &ReplayPlan, recording: &Recording, simulated: &Simulated) -> Report {
+pub fn compare(
+    plan: &ReplayPlan,
+    named: &NamedLesson,
+    recording: &Recording,
+    simulated: &Simulated,
+) -> Report {
     progress::begin_phases("comparing with the simulator");
     let mut report = with_comparison(plan, |sides| diff::report(sides, recording, simulated));
     progress::end_phases();
@@ -90,6 +95,7 @@ pub fn compare(plan: &ReplayPlan, recording: &Recording, simulated: &Simulated) 
     if matches!(plan.destination, Destination::Existing(_)) && !report.not_done.is_empty() {
         report.outcome = Outcome::Incomplete;
     }
+    own_run::remark(&named.own_replies, recording, &report, plan);
     report
 }
 

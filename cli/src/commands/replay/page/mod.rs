@@ -50,7 +50,7 @@ pub fn play(
     let transcript = Transcript::new(plan, &simulated, &named.written, false);
     let mut steps = Steps::new(&control, &named.written, plan, &simulated, transcript);
     let recording = play_observed(&mut watched, &plan.lesson, plan.pace, &mut steps);
-    let report = recording.ok().map(|recording| compare(plan, &recording, &simulated));
+    let report = recording.ok().map(|recording| compare(plan, named, &recording, &simulated));
     // An interrupted comparison has not allowed for the reader's pauses.
     let report = report.filter(|_| !stop::is_requested());
 
