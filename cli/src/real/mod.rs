@@ -14,7 +14,7 @@
 //! 3. `backend` runs nodes and injects faults: as [`Processes`], in [`docker`] containers, or on a
 //!    user's cluster. Each backend has only the abilities that `backend/abilities.rs` lists for it.
 //! 4. `poll` reads all nodes again and again, for the page.
-//! 5. `plan` decides before anything starts whether each step can and may run on the target.
+//! 5. `plan` decides before a replay starts whether each step can and may run on the target.
 //! 6. `steps` has the one executor, [`Cluster`]. On a user's cluster it checks each step again,
 //!    writes it to a journal, and undoes it at the end.
 //! 7. [`diff`] compares the run with the simulator.
@@ -23,10 +23,12 @@
 //!
 //! The simulator defines the [`Step`]. In the adapter:
 //!
-//! 1. Add a method to an ability in `backend/abilities.rs`, or add an ability. Implement it in the
-//!    `faults.rs` of each backend that has the ability.
+//! 1. In `backend/abilities.rs`, add a method to the ability that exactly the right backends have,
+//!    or add an ability. Implement it in the `faults.rs` of each such backend. For a new ability,
+//!    also override its accessor in their `impl Backend`.
 //! 2. Call it from the `match` in `steps/execute.rs`.
 //! 3. In `plan/support.rs`, say what the step needs, so that the other backends refuse it early.
+//! 4. Name its ports in `replay_source/ports.rs`, which renumbers the nodes of a saved run.
 //!
 //! A user's cluster refuses the step until the allow-list in `plan/effect.rs` gives it an effect.
 //! `plan/access.rs` then decides by that effect whether a guest may have it, or only a lent

@@ -291,7 +291,7 @@ impl Ports {
     }
 }
 
-/// Returns the position of the Redis command among the arguments of redis-cli; empty if it has none.
+/// Returns the range of the Redis command in the arguments of redis-cli; empty if it has none.
 fn command_range(args: &[Bytes], mode: &Mode) -> Range<usize> {
     let command = match mode {
         Mode::Command(command) | Mode::Cluster(Subcommand::Call { args: command, .. }) => command,
@@ -391,7 +391,7 @@ mod tests {
             "$ redis-cli --cluster add-node 127.0.0.1:N006 localhost:N001",
             "$ redis-cli --cluster check 127.0.0.1 N001",
             "$ redis-cli --cluster call 127.0.0.1:N001 SET b 127.0.0.1:7001 --cluster-only-masters",
-            "$ redis-cli --cluster reshard 127.0.0.1:N001 --cluster-to <id N002> --cluster-slots 7001",
+            "$ redis-cli --cluster reshard 127.0.0.1:N001 --cluster-slots 7001",
         ]);
     }
 }

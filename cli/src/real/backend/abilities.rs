@@ -14,8 +14,9 @@
 //! | [`LocalProcesses`] | yes       |                |                 |       |
 //! | [`RedisCliHost`]   |           | yes            |                 |       |
 //!
-//! A missing ability is the last defence. The planner refuses the step before any node starts:
-//! `plan::support` for our own nodes, and `plan::effect` and `plan::access` for a user's cluster.
+//! In a replay, a missing ability is the last defence, because the planner refuses the step before
+//! any node starts: `plan::support` for our own nodes, and `plan::effect` and `plan::access` for a
+//! user's cluster. `hashslot test` has no plan, and gets the error at the step.
 
 use std::any::Any;
 use std::net::{Ipv4Addr, SocketAddrV4};

@@ -21,8 +21,8 @@ use super::simulated::with_relative_times;
 use super::snapshot::take_snapshot;
 use crate::real::error::{LiveError, LiveErrorKind};
 use crate::real::observe::{LogLine, Stamp};
-use crate::real::plan::Pace;
 use crate::real::plan::step_output::{StepOutput, command_of};
+use crate::real::plan::{Pace, lines_of};
 use crate::real::steps::cluster::prompt_name;
 use crate::real::steps::{Cluster, ObservedNote};
 use crate::real::stop;
@@ -108,8 +108,9 @@ pub fn play_observed(
     observer: &mut impl Observer,
 ) -> Result<Recording, Stopped> {
     // The simulated nodes use the log messages of Redis 7.0.
-    let reads_logs =
-        lesson.front.version == Version::default() && !lesson.source.contains("$ upgrade ");
+    let is_upgrade = |(_, line): &(usize, Line)| matches!(line, Line::Step(Step::Upgrade { .. }));
+    let reads_logs = lesson.front.version == Version::default()
+        && !lines_of(lesson, pace).iter().any(is_upgrade);
     let mut side = RealRun { seen: BTreeMap::new(), reads_logs, target };
     side.skip_logs();
     let go_on = || if stop::is_requested() { Err(Stopped) } else { Ok(()) };

@@ -33,6 +33,7 @@ pub enum Effect {
         is_forced: bool,
     },
     Meet,
+    /// CLIENT PAUSE. The step `$ pause`, which freezes a process, is [`Effect::Machine`].
     Pause(Duration),
     Unpause,
     /// It changes these settings of a node.

@@ -45,7 +45,33 @@ impl Need {
             Step::Work(WorkStep::FillDisk(_) | WorkStep::FreeDisk(_)) => Need::FullDisk,
             Step::Upgrade { to, .. } => Need::Server(*to),
             Step::RedisCli(_) => Need::RedisCli,
-            _ => return None,
+
+            // Every target has these, or none: see `require_real`. There is no wildcard, so that a
+            // new step must be placed.
+            Step::Command { .. }
+            | Step::Client { .. }
+            | Step::Config { .. }
+            | Step::Answer(_)
+            | Step::Interrupt
+            | Step::Kill(_)
+            | Step::Terminate(_)
+            | Step::Pause(_)
+            | Step::Resume(_)
+            | Step::Restart { .. }
+            | Step::Heal(_)
+            | Step::Undrop
+            | Step::AddNode(_)
+            | Step::AddSentinel(_)
+            | Step::Machine(_)
+            | Step::Address(_)
+            | Step::Work(_)
+            | Step::Run(_)
+            | Step::RunUntil { .. }
+            | Step::Roll { .. }
+            | Step::Clock { .. }
+            | Step::Workload { .. }
+            | Step::WorkloadOff
+            | Step::Shop(_) => return None,
         })
     }
 

@@ -127,7 +127,7 @@ impl Cluster {
             bail!(Refused, "the run has ended")
         };
 
-        // First the step's words: the allow-list, the owner's terms, and the lesson's own keys.
+        // First the step's words: the allow-list, and the lesson's own keys.
         let effect = guard.review.effect_of(step, &self.reference)?;
         let mut client = None;
         if let Step::Command { client: name, args, .. } = step {
@@ -136,7 +136,7 @@ impl Cluster {
             client = self.clients.get(name);
         }
 
-        // Then the present state of the cluster.
+        // Then the owner's terms, and the present state of the cluster.
         let changed_node = guard.safety.check(step, &effect, client, &mut self.admin)?;
         let is_lent = guard.journal.original.loan.is_some();
         if is_lent && effect != Effect::Reads {

@@ -167,7 +167,8 @@ macro_rules! on_each_server {
 
             #[test]
             fn both_return_after_a_failover() {
-                shared(|| die_and_return(Version::$version, &[TARGET, SOURCE], Return::AfterFailover));
+                let ends = [TARGET, SOURCE];
+                shared(|| die_and_return(Version::$version, &ends, Return::AfterFailover));
             }
         }
     )+};

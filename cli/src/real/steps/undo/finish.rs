@@ -76,7 +76,8 @@ fn undo_file(path: &Path) -> Result<String, LiveError> {
     if containers == 0 && is_gone(&journal, &mut admin)? {
         journal.remove()?;
         return Ok(format!(
-            "removed {shown}: none of its nodes answers at its address; their files may keep changes"
+            "removed {shown}: none of its nodes answers at its address; their files may keep \
+             changes"
         ));
     }
 

@@ -187,8 +187,8 @@ impl Move {
 
 /// Sends SETSLOT NODE to each master that has not caught up with the owner of a slot.
 ///
-/// Gossip is not enough: a master ignores claims to a slot that it imports, even those of a promoted
-/// replica (`cluster.c: clusterUpdateSlotsConfigWith`).
+/// Gossip is not enough: a master ignores claims to a slot that it imports, even those of a
+/// promoted replica (`cluster.c: clusterUpdateSlotsConfigWith`).
 fn announce_owner(nodes: &mut impl NodeQuery, slot: Slot, is_disposable: bool) -> LiveResult {
     let views = Views::read(nodes)?;
     views.check_members()?;

@@ -74,8 +74,8 @@ impl InUse {
         let views = Views::agreed(&mut self.world, AGREEMENT_TIMEOUT).unwrap();
         let nodes = views.all().map(|(port, own)| {
             let master = own.master.and_then(|id| views.port_of(id));
-            json!({ "port": port, "id": own.id, "door": format!("127.0.0.1:{port}"), "master": master,
-                "slots": own.slots, "open": own.moving })
+            json!({ "port": port, "id": own.id, "door": format!("127.0.0.1:{port}"),
+                "master": master, "slots": own.slots, "open": own.moving })
         });
         nodes.collect()
     }

@@ -132,7 +132,8 @@ impl LentContainers {
         Loan { engine: self.docker.address().to_owned(), run: self.run.clone(), members }
     }
 
-    /// Fails, with the reason, for a fault that these containers cannot get.
+    /// Fails, with the reason, for a fault that these particular containers cannot get. It judges
+    /// only steps that the allow-list in `plan::effect` has admitted.
     pub fn supports(&self, step: &Step) -> LiveResult {
         match step {
             Step::Kill(node) | Step::Restart { node, data: DiskState::Keep } => {
