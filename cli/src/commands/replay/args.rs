@@ -91,7 +91,7 @@ pub struct ReplayArgs {
     #[command(flatten, next_help_heading = "Your cluster")]
     pub connect: ConnectArgs,
     /// Play one lesson in the browser, step by step, beside the picture of the real nodes
-    #[arg(long, conflicts_with_all = ["dry_run", "step"], help_heading = "In the browser")]
+    #[arg(long, conflicts_with = "step", help_heading = "In the browser")]
     pub open: bool,
     #[command(flatten, next_help_heading = "In the browser")]
     pub page: PageArgs,

@@ -69,11 +69,12 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     for name in if args.lessons.is_empty() { built_in_names() } else { args.lessons.clone() } {
         lessons.extend(read_all(&name, args.output.as_deref())?);
     }
-    let mut socket = None;
+
     if args.open {
         page::check(&lessons)?;
-        socket = Some(Socket::open(&args.page)?);
     }
+    let has_page = args.open && !args.dry_run;
+    let mut socket = has_page.then(|| Socket::open(&args.page)).transpose()?;
     if on == ReplayTarget::Own(TargetKind::Processes) && !args.keep && !args.allow_outside {
         enter_own_network(&lessons, socket.as_mut(), args)?;
     }
@@ -83,6 +84,7 @@ pub fn run(args: &ReplayArgs) -> Result<(), Failure> {
     if args.dry_run {
         return dry_run::list(&lessons, &on, args);
     }
+
     let mut output = Output::open(args)?;
     interruption::stop_gracefully(&on)?;
     let mut outcomes = Vec::new();
