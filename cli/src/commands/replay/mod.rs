@@ -4,6 +4,7 @@
 mod args;
 mod captions;
 mod cleanup;
+mod commentary;
 mod conclusion;
 mod dry_run;
 mod ending;

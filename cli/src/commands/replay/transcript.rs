@@ -6,14 +6,18 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of};
-use hashslot::real::{Access, Destination, ExistingTarget, ReplayPlan, Target, stop};
+use hashslot::real::{
+    Access, CleanupPolicy, Destination, ExistingTarget, ReplayPlan, Target, stop,
+};
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot::{output, progress};
+use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::step::{Line, Step};
 
 use super::captions::Captions;
+use super::commentary::Commentary;
 use crate::{errln, prose};
 
 /// The width of the column of times.
@@ -44,7 +48,33 @@ pub fn print_plan(plan: &ReplayPlan) {
         }
         plan.changes.iter().for_each(|change| errln!("  {}", sanitize(change)));
     }
-    errln!("The replies are real, but have the lesson's names for addresses and ids.\n");
+
+    for sentence in introduction(plan) {
+        errln!("{}", prose::sentence(&sentence, &Terminal::stderr(), "").join("\n"));
+    }
+    errln!("");
+}
+
+/// Returns what a reader must know to follow the steps.
+fn introduction(plan: &ReplayPlan) -> Vec<String> {
+    let mut sentences = vec![
+        "hashslot plays every step for you. The steps with $ are faults, waits and tools."
+            .to_owned(),
+        "The replies are real. Addresses and node ids are renamed to match the lesson.".to_owned(),
+    ];
+    if plan.setup.config.cluster_enabled.is_on() {
+        sentences.push(format!("The node timeout is {}.", node_timeout(plan)));
+    }
+    if let Destination::Own(_, options) = &plan.destination
+        && options.afterwards == CleanupPolicy::Remove
+    {
+        sentences.push("The nodes and their files are removed at the end.".to_owned());
+    }
+    sentences
+}
+
+fn node_timeout(plan: &ReplayPlan) -> SimDuration {
+    SimDuration::from_millis(plan.setup.config.node_timeout_ms)
 }
 
 fn print_nodes(target: &ExistingTarget) {
@@ -67,6 +97,7 @@ pub struct Transcript<'a> {
     plan: &'a ReplayPlan,
     simulated: &'a Simulated,
     captions: Captions,
+    commentary: Commentary,
     terminal: Terminal,
     begun: Instant,
     is_stepping: bool,
@@ -92,6 +123,7 @@ impl<'a> Transcript<'a> {
             plan,
             simulated,
             captions: Captions::of(written),
+            commentary: Commentary::new(node_timeout(plan)),
             terminal: Terminal::stderr(),
             begun: Instant::now(),
             is_stepping,
@@ -103,8 +135,8 @@ impl<'a> Transcript<'a> {
     /// Settles the doubt that a simulated reply has raised, if the verdict would contradict it.
     pub fn close(self, outcome: Outcome) {
         if self.has_shown_other_reply && outcome == Outcome::Equal {
-            let text = "The lines marked \"simulator\" came from timing. With the measured times \
-                of this run, the simulator gives the real replies too.";
+            let text = "The lines marked \"simulator\" are no difference. They came from the timing \
+                of this run, or from a known cause that --details lists.";
             errln!("{}\n", prose::sentence(text, &self.terminal, "").join("\n"));
         }
     }
@@ -168,10 +200,13 @@ impl Observer for Transcript<'_> {
         if result.not_done.is_some() {
             return ControlFlow::Break(());
         }
-        if let (Line::Step(step), Some(simulated)) =
-            (action, self.simulated.differing_output(index, result))
-        {
+        let Line::Step(step) = action else { return ControlFlow::Continue(()) };
+
+        if let Some(simulated) = self.simulated.differing_output(index, result) {
             self.print_difference(step, simulated);
+        }
+        for remark in self.commentary.after(step, result) {
+            self.note(&remark);
         }
         ControlFlow::Continue(())
     }

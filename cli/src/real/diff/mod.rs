@@ -51,7 +51,12 @@ pub use seeds::{Simulated, report, simulate_all};
 #[doc(hidden)]
 pub use simulated::output_of;
 #[doc(hidden)]
-pub use {real_run::Observer, real_run::play_observed, recording::StepResult, watched::Watched};
+pub use {
+    real_run::Observer,
+    real_run::play_observed,
+    recording::{Role, StepResult},
+    watched::Watched,
+};
 
 /// The number of seeds with which a lesson is simulated.
 pub const SEEDS: u64 = 24;

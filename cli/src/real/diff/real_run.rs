@@ -16,7 +16,7 @@ use hashslot_lesson::transcript::refusal_line;
 use super::cli_output::compared_output;
 use super::host;
 use super::log_lines::kind_of;
-use super::recording::{Logged, Recording, StepResult, Stopped, lets_time_pass, record};
+use super::recording::{Logged, Recording, Role, StepResult, Stopped, lets_time_pass, record};
 use super::simulated::with_relative_times;
 use super::snapshot::take_snapshot;
 use crate::real::error::{LiveError, LiveErrorKind};
@@ -179,7 +179,13 @@ impl<T: Stage> RealRun<'_, T> {
         came.said.push(said);
 
         let ports = self.target.ports();
-        came.looks.push(take_snapshot(&ports, |port, words| self.target.ask(port, words)));
+        came.looks.push(take_snapshot(&ports, |port, words| {
+            let reply = self.target.ask(port, words)?;
+            if words == ["ROLE"] {
+                came.roles.extend(Role::of_reply(&reply).map(|role| (port, role)));
+            }
+            Some(reply)
+        }));
         if self.reads_logs && lets_time_pass(action) {
             let logged = self.new_lines();
             came.has_logs = logged.is_some();

@@ -1,12 +1,13 @@
 //! The step-by-step record of a lesson's run on one real or simulated cluster.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Instant;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::{Finding, Lesson};
 use hashslot_core::sim::step::{Line, Port, Step};
+use hashslot_core::store::Reply;
 
 use super::snapshot::ViewSnapshot;
 use crate::real::plan::Pace;
@@ -52,6 +53,32 @@ pub struct StepResult {
     pub not_done: Option<String>,
     /// Whether a restarted node's address was silent for a moment before its start.
     pub was_silent: bool,
+    /// The roles of the real servers that answered after the step.
+    pub roles: BTreeMap<Port, Role>,
+}
+
+/// A server's role, as it reports it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    Master,
+    /// `master` is the port of its master's address, if that can be the name of a node.
+    Replica {
+        master: Option<Port>,
+    },
+}
+
+impl Role {
+    /// Reads a reply to ROLE. A Sentinel has neither role.
+    pub(super) fn of_reply(reply: &Reply) -> Option<Role> {
+        let Reply::Array(parts) = reply else { return None };
+        match &parts[..] {
+            [name, ..] if *name == Reply::bulk("master") => Some(Role::Master),
+            [name, _host, Reply::Integer(port), ..] if *name == Reply::bulk("slave") => {
+                Some(Role::Replica { master: u16::try_from(*port).ok().and_then(Port::new) })
+            }
+            _ => None,
+        }
+    }
 }
 
 /// A line of a node's log.
