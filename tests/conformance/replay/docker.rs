@@ -52,8 +52,10 @@ fn a_lesson_is_equal_in_containers_and_leaves_none() {
 fn a_missing_image_is_told_with_its_remedy() {
     let Some(_) = docker() else { return };
     let lesson = source(STAGE, &["7000> PING"]);
-    let args = ["--on", "docker", "--image", "hashslot-no-such-image:0"];
+    // A registry on loopback, so that the engine asks no third party.
+    let missing = "127.0.0.1:1/hashslot-no-such-image:0";
+    let args = ["--on", "docker", "--image", missing];
     let output = replay(&folder("no-image"), &lesson, &args);
     assert_eq!(code(&output), 2);
-    assert!(text(&output.stderr).contains("hashslot-no-such-image:0"), "{}", text(&output.stderr));
+    assert!(text(&output.stderr).contains(missing), "{}", text(&output.stderr));
 }

@@ -75,7 +75,7 @@ fn a_good_run_ends_with_its_conclusion_and_one_line_of_verdict() {
 What to remember
   A write can be lost.
 
-equal  level-8: the real servers (Redis 7.0.15) agree with the simulator
+equal  level-8: the real servers on processes (Redis 7.0.15) agree with the simulator
 ";
     assert_eq!(text, expected);
     assert!(Report::is_text(&text));

@@ -166,8 +166,8 @@ impl Writer<'_> {
         let server = server.trim_end();
 
         let meaning = match report.outcome {
-            Outcome::Equal => format!("the real servers ({server}) {AGREE}"),
-            Outcome::Different => format!("the real servers ({server}) {DIFFER}"),
+            Outcome::Equal => format!("the real servers on {target} ({server}) {AGREE}"),
+            Outcome::Different => format!("the real servers on {target} ({server}) {DIFFER}"),
             Outcome::Incomplete if self.layout.failed_undo.is_some() => NOT_UNDONE.to_owned(),
             Outcome::Incomplete if report.seeds == 0 => {
                 format!("not played on {target} ({server}); {NOT_PLAYED}")
