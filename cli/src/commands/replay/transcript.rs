@@ -135,8 +135,8 @@ impl<'a> Transcript<'a> {
     /// Settles the doubt that a simulated reply has raised, if the verdict would contradict it.
     pub fn close(self, outcome: Outcome) {
         if self.has_shown_other_reply && outcome == Outcome::Equal {
-            let text = "The lines marked \"simulator\" are no difference. They came from the timing \
-                of this run, or from a known cause that --details lists.";
+            let text = "The lines marked \"simulator\" are no difference. They came from the \
+                timing of this run, or from a known cause that --details lists.";
             errln!("{}\n", prose::sentence(text, &self.terminal, "").join("\n"));
         }
     }
