@@ -12,7 +12,7 @@ use crate::prose;
 
 const INDENT: &str = "  ";
 
-/// What a replay has found, and what it has left behind.
+/// The result of a replay: the comparison, and any failed undo.
 #[derive(Clone)]
 pub struct Findings {
     pub report: Report,

@@ -1,4 +1,4 @@
-//! What a server says about its host. A comparison judges Redis, so none of this is a difference.
+//! Log lines and replies about the host. A comparison judges Redis, so they are no difference.
 //!
 //! The texts are those of Redis 7.0, the only release whose logs are compared. INFO needs nothing
 //! here: `masks` keeps only values that follow from the lesson.

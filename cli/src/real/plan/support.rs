@@ -1,4 +1,4 @@
-//! What each step needs of our own nodes, and whether a target offers it on this machine.
+//! The needs of each step on our own nodes, and whether a target meets them on this machine.
 //!
 //! No node runs yet, so there is no backend to ask for an ability. An ability can also depend on
 //! the machine: processes have partitions only where nftables works.

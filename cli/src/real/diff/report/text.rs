@@ -38,9 +38,9 @@ pub struct Paint<'a> {
     pub dim: &'a dyn Fn(&str) -> String,
 }
 
-/// What the text of a report shows beyond the comparison, and how.
+/// The options of a text report, and its parts that do not come from the comparison.
 pub struct Layout<'a> {
-    /// What the user calls the lesson.
+    /// The lesson's name on the command line.
     pub name: &'a str,
     /// The line width, in columns.
     pub width: usize,
