@@ -57,7 +57,7 @@ struct Undo<'a, Q> {
     /// Whether the cluster is lent, and was found to hold no key of its owner. Only then may we do
     /// what drops data, such as giving a replica another master.
     is_disposable: bool,
-    /// What has not been finished. After an error, the advice lists it.
+    /// The unfinished tasks. After an error, the advice lists them.
     pending: BTreeSet<Task>,
     undone: Vec<Undone>,
 }

@@ -1,4 +1,4 @@
-//! What an undo has done and seen. Nodes have their real addresses here, not the lesson's names.
+//! The report of a complete undo. It names nodes by their real addresses.
 
 use std::fmt::{self, Display};
 use std::net::SocketAddr;
@@ -13,7 +13,7 @@ use crate::real::error::LiveError;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UndoReport {
-    /// What the undo did, in order.
+    /// The undone changes, in order.
     pub undone: Vec<Undone>,
     /// How roles, slots and members differed afterwards from before the replay. Not looked for if
     /// the replay made no change.

@@ -28,7 +28,7 @@ struct Move {
     slot: Slot,
     source: Port,
     target: Port,
-    /// Where the source reaches the target.
+    /// The address at which the source reaches the target.
     endpoint: Endpoint,
 }
 

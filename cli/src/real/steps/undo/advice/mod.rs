@@ -13,7 +13,7 @@ use crate::real::observe::NodeEntry;
 use crate::real::observe::query::NodeQuery;
 use crate::real::observe::views::table_of;
 
-/// What each node says about itself after an undo has failed, or why it says nothing.
+/// The state of each node after a failed undo, or the error from asking it.
 #[derive(Default)]
 pub struct Survey(BTreeMap<Port, Result<NodeEntry, LiveErrorKind>>);
 
