@@ -83,7 +83,7 @@ pub fn App(props: &Props) -> Html {
                     is_wide={model.panels.is_terminal_wide}
                     is_docked={model.is_sandbox() && worlds.shown == world}
                     lesson={model.key.clone()} source={model.lesson.clone()} motion={model.motion}
-                    output={model.output.clone()} input={model.input.clone()} />
+                    queue={model.terminal_queue.clone()} />
             </ContextProvider<LabClient>>
         }
     };

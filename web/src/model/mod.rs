@@ -7,6 +7,7 @@ mod action;
 mod mode;
 mod panels;
 mod reducer;
+mod terminal_queue;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -21,6 +22,7 @@ use crate::reveal::{Hold, Revealed};
 pub use action::Action;
 pub use mode::{Activity, PageMode};
 pub use panels::{Panels, Sheet, Tab};
+pub use terminal_queue::{TerminalInput, TerminalQueue};
 
 /// The UI state of one world.
 #[derive(Clone, Default, PartialEq)]
@@ -42,10 +44,7 @@ pub struct Model {
     pub hold: Option<Hold>,
     /// Whether the sandbox runs as fast as it can, until redis-cli has finished.
     pub is_rushing: bool,
-    /// The lines that were last printed while time passed in the sandbox, or by a button.
-    pub output: Rc<Output>,
-    /// The last request of a button or menu to the terminal, with its serial number.
-    pub input: Rc<(u64, Option<TerminalInput>)>,
+    pub terminal_queue: TerminalQueue,
     /// The layers that the learner chose for this lesson.
     pub layers: Option<Layers>,
     /// The option of the open prediction that was chosen by a click on a node.
@@ -65,24 +64,6 @@ pub struct Model {
     pub panels: Panels,
     /// The number of the user's actions in this lesson.
     pub actions: u32,
-}
-
-/// Lines for the terminal. `serial` tells equal lines of two moments apart.
-#[derive(Default, PartialEq)]
-pub struct Output {
-    pub serial: u64,
-    pub lines: Vec<String>,
-}
-
-/// A request to the terminal.
-#[derive(Clone, PartialEq)]
-pub enum TerminalInput {
-    /// Takes the focus, and connects to this node, if any.
-    Connect(Option<u16>),
-    /// Connects to `node`, if any, and runs script lines as if they had been typed.
-    Run { node: Option<u16>, lines: Vec<String> },
-    /// Prints script lines that have run already, with their output.
-    Echo { lines: Vec<String>, printed: Vec<String> },
 }
 
 /// The answer that the Why tab shows.

@@ -5,8 +5,8 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{
-    Action, Activity, Arrival, ConnectionStatus, Explanation, Model, Output, Pace, PageMode,
-    Panels, Playback, Sheet, Tab, TerminalInput, UiError,
+    Action, Activity, Arrival, ConnectionStatus, Explanation, Model, Pace, PageMode, Panels,
+    Playback, Sheet, Tab, TerminalInput, TerminalQueue, UiError,
 };
 use crate::lab::{Redirected, ResponseKind, RunnerRequest, ViewState};
 use crate::locale::{render, t};
@@ -77,7 +77,7 @@ impl Reducible for Model {
             Action::Connect(node) => model.tell_terminal(TerminalInput::Connect(node)),
             Action::Terminal(input) => model.tell_terminal(input),
             Action::Print(lines) => {
-                model.output = Rc::new(Output { serial: model.output.serial + 1, lines });
+                model.terminal_queue.push(TerminalInput::Print(lines));
                 (model.panels.is_terminal_open, model.panels.is_terminal_wide) = (true, true);
             }
             Action::TogglePresent => model.panels.is_presenting = !model.panels.is_presenting,
@@ -115,7 +115,7 @@ impl Model {
         // The sandbox's terminal follows the lab's log, which has these lines too.
         if !(is_echo && self.is_sandbox()) {
             self.panels.is_terminal_open |= !is_echo;
-            self.input = Rc::new((self.input.0 + 1, Some(input)));
+            self.terminal_queue.push(input);
         }
     }
 
@@ -139,7 +139,7 @@ impl Model {
             ResponseKind::Shown(shown) => self.show(*shown),
             ResponseKind::Did { printed: lines, shown, .. } if self.is_sandbox() => {
                 if !lines.is_empty() {
-                    self.output = Rc::new(Output { serial: self.output.serial + 1, lines });
+                    self.terminal_queue.push(TerminalInput::Print(lines));
                 }
                 self.show(*shown);
             }
@@ -169,7 +169,7 @@ impl Model {
                 self.key = Some(key.into());
                 if let PageMode::Editor { previews, .. } = &mut self.mode {
                     *previews += 1;
-                    self.input = Rc::default();
+                    self.terminal_queue = TerminalQueue::default();
                 }
                 self.why = None;
                 self.hold = None;

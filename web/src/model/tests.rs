@@ -83,3 +83,18 @@ fn the_served_world_keeps_its_mode() {
     let model = Rc::new(Model::new(World::Served)).reduce(Action::CloseLesson);
     assert!(model.mode == PageMode::Served);
 }
+
+#[test]
+fn the_terminal_gets_every_request_since_the_last_render_once() {
+    let echo = |line: &str| TerminalInput::Echo { lines: vec![line.to_owned()], printed: vec![] };
+    let rendered = Rc::new(Model::default());
+    let model = Rc::clone(&rendered)
+        .reduce(Action::Terminal(echo("$ add node 7006")))
+        .reduce(Action::Terminal(echo("$ run 5s")));
+
+    assert!(model.terminal_queue != rendered.terminal_queue, "the terminal would not render");
+    assert_eq!(model.terminal_queue.take(), [echo("$ add node 7006"), echo("$ run 5s")]);
+
+    let model = model.reduce(Action::Print(vec!["OK".to_owned()]));
+    assert_eq!(model.terminal_queue.take(), [TerminalInput::Print(vec!["OK".to_owned()])]);
+}

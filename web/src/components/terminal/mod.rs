@@ -30,7 +30,7 @@ use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::level::current_task;
 use crate::locale::t;
-use crate::model::{Action, Activity, Output, Playback, TerminalInput};
+use crate::model::{Action, Activity, Playback, TerminalInput, TerminalQueue};
 use crate::polling::live_status;
 use crate::{incident, locale};
 use log::Log;
@@ -55,8 +55,7 @@ pub struct Props {
     pub lesson: Option<AttrValue>,
     pub source: Option<Arc<Lesson>>,
     pub motion: Playback,
-    pub output: Rc<Output>,
-    pub input: Rc<(u64, Option<TerminalInput>)>,
+    pub queue: TerminalQueue,
 }
 
 #[component]
@@ -74,13 +73,8 @@ pub fn Terminal(props: &Props) -> Html {
         let dispatch = screen.dispatcher();
         use_effect_with(props.lesson.clone(), move |_| dispatch.dispatch(ScreenAction::Reset));
     }
-    {
-        let (dispatch, output) = (screen.dispatcher(), props.output.clone());
-        let print = move |_: &u64| dispatch.dispatch(ScreenAction::Print(output.lines.clone()));
-        use_effect_with(props.output.serial, print);
-    }
     use_task(props, commands, &screen, &client);
-    use_input(&props.input, &screen, &target, &client);
+    use_queue(&props.queue, &screen, &target, &client);
     use_incident_transcript(props, &screen);
     use_sandbox_log(props, &screen);
     let Some(shown) = props.shown.as_ref().filter(|_| props.is_open || props.is_docked) else {
@@ -199,42 +193,56 @@ fn use_task(
     });
 }
 
-/// Hook: carries out each new `input`.
+/// Hook: carries out the requests in `queue`.
 #[hook]
-fn use_input(
-    input: &Rc<(u64, Option<TerminalInput>)>,
+fn use_queue(
+    queue: &TerminalQueue,
     screen: &UseReducerHandle<Screen>,
     field: &NodeRef,
     client: &LabClient,
 ) {
-    let (screen, field, client) = (screen.clone(), field.clone(), client.clone());
-    use_effect_with(input.clone(), move |input| {
-        let connect = |node: Option<u16>| {
-            node.inspect(|&port| screen.dispatch(ScreenAction::SetSender(Sender::Node(port))));
-        };
-        match input.1.clone() {
-            Some(TerminalInput::Connect(node)) => {
-                connect(node);
-                focus(&field);
-            }
-            Some(TerminalInput::Run { node, lines }) => {
-                connect(node);
-                for line in lines {
-                    // Each line is printed with its reply, so that the replies stay apart.
-                    let screen = screen.dispatcher();
-                    client.act_then(RequestKind::Do { line: line.clone() }, move |answer| {
-                        screen.dispatch(ScreenAction::Echo(line));
-                        screen.dispatch(ScreenAction::Response(answer.clone()));
-                    });
-                }
-            }
-            Some(TerminalInput::Echo { lines, printed }) => {
-                lines.into_iter().for_each(|line| screen.dispatch(ScreenAction::Echo(line)));
-                screen.dispatch(ScreenAction::Print(printed));
-            }
-            None => {}
+    let screen = screen.clone();
+    let field = field.clone();
+    let client = client.clone();
+    use_effect_with(queue.clone(), move |queue| {
+        for input in queue.take() {
+            carry_out(input, &screen, &field, &client);
         }
     });
+}
+
+fn carry_out(
+    input: TerminalInput,
+    screen: &UseReducerHandle<Screen>,
+    field: &NodeRef,
+    client: &LabClient,
+) {
+    let connect = |node: Option<u16>| {
+        node.inspect(|&port| screen.dispatch(ScreenAction::SetSender(Sender::Node(port))));
+    };
+
+    match input {
+        TerminalInput::Connect(node) => {
+            connect(node);
+            focus(field);
+        }
+        TerminalInput::Run { node, lines } => {
+            connect(node);
+            for line in lines {
+                // Each line is printed with its reply, so that the replies stay apart.
+                let screen = screen.dispatcher();
+                client.act_then(RequestKind::Do { line: line.clone() }, move |answer| {
+                    screen.dispatch(ScreenAction::Echo(line));
+                    screen.dispatch(ScreenAction::Response(answer.clone()));
+                });
+            }
+        }
+        TerminalInput::Echo { lines, printed } => {
+            lines.into_iter().for_each(|line| screen.dispatch(ScreenAction::Echo(line)));
+            screen.dispatch(ScreenAction::Print(printed));
+        }
+        TerminalInput::Print(lines) => screen.dispatch(ScreenAction::Print(lines)),
+    }
 }
 
 /// Hook: starts each attempt at an incident with its own lines, so that a reload keeps them.
