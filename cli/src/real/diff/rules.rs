@@ -9,6 +9,8 @@ use hashslot_core::sim::step::{Line, Step};
 use serde::Serialize;
 
 use super::difference::{Kind, Mismatch};
+use super::snapshot::{Aspect, ViewKey};
+use crate::real::plan::existing::ROLE_PART;
 
 /// A row of a table in `tests/EVIDENCE.md`.
 #[derive(Debug, PartialEq, Eq, Serialize)]
@@ -27,6 +29,8 @@ impl Rule {
             "A real process takes a moment to die, so its peers can still reach it briefly."
         } else if *self == SLOW_START {
             "A real process takes a moment to start, so its peers can see events in another order."
+        } else if *self == FAST_RETRY {
+            "A rejected replica retries without a pause, so ROLE can show any phase of an attempt."
         } else {
             "Real nodes can do these things in either order."
         }
@@ -82,6 +86,7 @@ static ORDER: Rule = rule(STATE, "The order of the checks before a command runs"
 static TRANSACTION: Rule = rule(STATE, "MULTI, EXEC, DISCARD, WATCH, UNWATCH");
 static CLIENT: Rule = rule(STATE, "CLIENT LIST, INFO, KILL, REPLY, RESET, AUTH");
 static WAIT: Rule = rule(STATE, "WAIT asks the replicas");
+static FAST_RETRY: Rule = rule(REPLICATION, "A rejected replica tries again at once");
 static SYNC: Rule = rule(REPLICATION, "The replica connects, sends a PING");
 static PARTIAL: Rule = rule(REPLICATION, "A master grants a partial resync");
 static FULL: Rule = rule(REPLICATION, "A full resync waits for");
@@ -155,6 +160,7 @@ pub fn all() -> Vec<&'static Rule> {
         &MANAGER,
         &SLOW_EXIT,
         &SLOW_START,
+        &FAST_RETRY,
         &RETRANSMIT,
     ]
 }
@@ -306,6 +312,9 @@ const AFTER_LINK: &[&str] = &["Streamed RDB transfer with ", "Synchronization wi
 const BACK_AS_MASTER: &str = "master without slots is reachable again.";
 const BACK_AS_REPLICA: &str = "replica is reachable again.";
 
+/// Logged by a replica whose SYNC is rejected. It then reconnects at once.
+const SYNC_REJECTED: &str = "MASTER aborted replication with an error";
+
 const RESET_LINK: &str = "failed: Connection reset by peer";
 
 /// Returns the rule that documents this difference as expected, if there is one.
@@ -343,8 +352,24 @@ pub(super) fn explained_by(found: &Mismatch) -> Option<&'static Rule> {
         Kind::Log if begins(NOT_SIMULATED) || is_next_round() => Some(&LOG),
         Kind::Log if (begins(DYING) || is_reset_link) && found.is_after_kill => Some(&SLOW_EXIT),
         Kind::Log if is_odown_race => Some(&ODOWN),
+        Kind::View if is_caught_retrying(found) => Some(&FAST_RETRY),
         Kind::Log | Kind::Reply | Kind::Timing | Kind::View => None,
     }
+}
+
+/// Whether the ROLE of a rejected replica differs only in the phase of its link. A real replica is
+/// always in the middle of an attempt, while a simulated one mostly waits for the next.
+fn is_caught_retrying(found: &Mismatch) -> bool {
+    let role_of = |node| ViewKey { node, aspect: Aspect::Role, about: ROLE_PART.to_owned() };
+    let is_rejected = found.taken.came.logged.iter().any(|line| {
+        line.text.starts_with(SYNC_REJECTED) && found.place == role_of(line.node).to_string()
+    });
+
+    let is_otherwise_equal = [" connecting ", " handshake ", " sync "].iter().any(|phase| {
+        let waiting = found.observed.replace(phase, " connect ");
+        found.expected.iter().any(|simulated| simulated.starts_with(&waiting))
+    });
+    is_rejected && is_otherwise_equal
 }
 
 fn by_log(found: &Mismatch) -> &'static Rule {

@@ -1,7 +1,10 @@
 //! Tests of the comparison, on recordings that are written out.
 
+use hashslot_core::sim::step::Port;
+
 use super::*;
-use crate::real::diff::recording::StepResult;
+use crate::real::diff::recording::{Logged, StepResult};
+use crate::real::diff::snapshot::Aspect;
 
 /// Whether the logs of the last step count as following a kill.
 fn ends_after_kill(lines: &[&str]) -> bool {
@@ -52,4 +55,32 @@ fn a_reply_is_shown_as_printed_unless_that_hides_the_difference() {
     assert_eq!(serde_json::to_value(found).unwrap()["observed"], ":9");
     let found = compare("> INFO", [("+a", "a"), ("$1 a", "a")], &[]).remove(0);
     assert_eq!(found.readable().1, "+a");
+}
+
+/// Records a second in which the master rejects the node `rejected`, and 7001 reports `role`.
+fn second_with_role(role: &str, rejected: u16) -> Recording {
+    let text = "MASTER aborted replication with an error: NOAUTH".to_owned();
+    let line = Logged { node: Port::new(rejected).unwrap(), kind: text.clone(), text, at_ms: 0 };
+    let key =
+        ViewKey { node: Port::new(7001).unwrap(), aspect: Aspect::Role, about: String::new() };
+    let looks = vec![ViewSnapshot::from([(key, role.to_owned())])];
+
+    let came = StepResult { logged: vec![line], looks, ..StepResult::default() };
+    let step = RecordedStep { line: 1, action: Line::parse("$ run 1s").unwrap(), came };
+    Recording { steps: vec![step], findings: Vec::new() }
+}
+
+#[test]
+fn only_a_rejected_replica_may_be_in_another_phase_of_its_attempt() {
+    let is_explained = |role, rejected| {
+        let real = second_with_role(role, rejected);
+        let simulated = second_with_role("[slave 127.0.0.1 7000 connect 0]", rejected);
+        differences(&real, &[simulated], &Profile::REDIS_7_0, &[])[0].is_explained
+    };
+
+    assert!(is_explained("[slave 127.0.0.1 7000 sync 0]", 7001));
+    assert!(is_explained("[slave 127.0.0.1 7000 connecting 0]", 7001));
+    assert!(!is_explained("[slave 127.0.0.1 7000 sync 0]", 7002), "another node is rejected");
+    assert!(!is_explained("[slave 127.0.0.1 7002 sync 0]", 7001), "it has another master");
+    assert!(!is_explained("[slave 127.0.0.1 7000 connected 0]", 7001), "it got through");
 }
