@@ -185,7 +185,7 @@ impl Screen {
         // A command is never wrapped, so that it can be copied.
         let indent = format!("{DETAIL}  ");
         repair.commands.iter().for_each(|command| self.styled(Style::Code, &indent, command));
-        repair.loss.iter().for_each(|loss| self.detail("It loses", loss));
+        repair.loss.iter().for_each(|loss| self.detail("Caution", loss));
     }
 
     fn changes(&mut self, changes: &[Change]) {
