@@ -1,4 +1,4 @@
-//! The UI state. Only the reducer changes it.
+//! The UI state. Only the reducer changes it, except that the terminal empties its queue.
 //!
 //! The lab owns the simulation state. The model holds the latest response, the playback state, and
 //! which panels are open.
