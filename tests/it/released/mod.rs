@@ -20,6 +20,10 @@ mod rust_names {
 #[rustfmt::skip]
 #[path = "../../released/b88f95fd/program.rs"]
 mod program_b88f95fd;
+#[cfg(unix)]
+#[rustfmt::skip]
+#[path = "../../released/62058529/program.rs"]
+mod program_62058529;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -50,4 +54,10 @@ fn assert_still_there(list: &str, today: &BTreeSet<String>) {
 fn a_program_written_against_b88f95fd_runs() {
     let served = hashslot_tests::served::Served::start(&[]);
     program_b88f95fd::main(([127, 0, 0, 1], served.port(0)).into());
+}
+
+#[cfg(unix)]
+#[test]
+fn a_program_written_against_62058529_runs() {
+    program_62058529::main();
 }

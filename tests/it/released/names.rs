@@ -11,6 +11,13 @@ use hashslot_tests::{binary, class, root, shape};
 
 use super::{assert_still_there, new_release, releases, stored};
 
+/// Forms of steps that neither the table of verbs nor a lesson has.
+const UNLISTED_STEPS: [&str; 3] = [
+    "$ stop 7001",
+    "$ start 7001",
+    "$ redis-cli --cluster reshard 127.0.0.1:7000 --sim-first-slot 100",
+];
+
 fn print(args: &[&str], codes: &[i32]) -> String {
     let output = Command::new(binary()).args(args).current_dir(root()).output().unwrap();
     let is_expected = output.status.code().is_some_and(|code| codes.contains(&code));
@@ -109,6 +116,7 @@ fn the_fields_of_json_stay() {
         &["results", "tests/released/3bca6030/results", "--json"],
         &["results", "tests/released/27465941/results", "--json"],
         &["results", "tests/released/b88f95fd/results", "--json"],
+        &["results", "tests/released/62058529/results", "--json"],
         &["run", "where-is-my-key", "--json"],
         &["sweep", "replicas", "1", "--runs", "2", "--json"],
     ] {
@@ -134,8 +142,8 @@ fn steps_and_conditions_stay() {
         let conditions = FORMS.iter().map(|form| format!("$ run until {}\n", form.example));
         let lessons = BuiltinLesson::all().flat_map(|lesson| lesson.source.lines());
         let used = lessons.filter(|line| line.starts_with("$ ") && Line::parse(line).is_ok());
-        let all: BTreeSet<String> =
-            steps.chain(conditions).chain(used.map(|line| format!("{line}\n"))).collect();
+        let lines = used.chain(UNLISTED_STEPS).map(|line| format!("{line}\n"));
+        let all: BTreeSet<String> = steps.chain(conditions).chain(lines).collect();
         fs::write(folder.join("steps.txt"), all.into_iter().collect::<String>()).unwrap();
     }
     for release in releases() {

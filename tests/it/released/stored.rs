@@ -6,7 +6,7 @@ use std::process::{Command, Output};
 
 use hashslot_tests::binary;
 
-use super::{read, releases, stored};
+use super::{assert_state, read, releases, stored};
 
 fn hashslot(args: &[&str], folder: &Path) -> Output {
     Command::new(binary()).args(args).current_dir(folder).output().unwrap()
@@ -37,6 +37,27 @@ fn stored_findings_are_merged_and_keep_their_lessons() {
             let file = format!("{}.md", finding["trouble"].as_str().unwrap());
             assert_eq!(read(&folder.path().join(file)), finding["lesson"]);
         }
+    }
+}
+
+#[test]
+fn a_stored_summary_of_a_recording_gives_its_totals_and_findings() {
+    let traffic = |path: &Path| {
+        let output = hashslot(&["doctor", path.to_str().unwrap(), "--json"], Path::new("."));
+        let report: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+        let findings = report["findings"].as_array().unwrap().iter().map(|finding| {
+            ["kinds", "requests", "library", "patterns", "keys", "shares"]
+                .map(|field| (field, finding["traffic"][field].clone()))
+        });
+        let findings: Vec<_> = findings.map(serde_json::Value::from_iter).collect();
+        assert!(!findings.is_empty(), "{}", path.display());
+        serde_json::json!({ "recording": report["recording"], "findings": findings })
+    };
+    let mut summaries = stored("diagnoses", "txt");
+    summaries.retain(|path| read(path).contains("MONITOR summary: "));
+    assert!(!summaries.is_empty());
+    for path in summaries {
+        assert_state(&path, &traffic(&path));
     }
 }
 

@@ -71,6 +71,36 @@ fn each_line_of_a_stored_sequence_still_has_its_effect() {
     }
 }
 
+/// Other sites embed a live figure by its path.
+#[test]
+fn a_live_figure_keeps_its_path() {
+    let site = Site::built_in(Options::default());
+    let text = read(&root().join("tests/released/62058529/figures/live.md"));
+    let lesson = Lesson::parse("live.md", &text).unwrap();
+    let own = Article::new(PageId::new(Collection::Course, "live"), lesson);
+    let files = site.render(Page::FrontFigures).into_iter();
+    let mut today: BTreeSet<String> = files.map(|(path, _)| path).collect();
+    for article in Article::built_in().iter().chain([&own]) {
+        let names = article.live_figures().into_iter().map(|figure| figure.name);
+        let endings: Vec<_> = names.map(|name| format!(".figure-{name}.html")).collect();
+        if !endings.is_empty() {
+            let paths = site.render(Page::Article(article)).into_iter().map(|(path, _)| path);
+            today.extend(paths.filter(|path| endings.iter().any(|end| path.ends_with(end))));
+        }
+    }
+    if let Some(release) = new_release() {
+        let lines = today.iter().map(|path| format!("{path}\n"));
+        fs::write(release.join("figures/live.paths"), String::from_iter(lines)).unwrap();
+    }
+    let lists = stored("figures", "paths");
+    assert!(!lists.is_empty());
+    for path in lists {
+        let list = read(&path);
+        let gone: Vec<&str> = list.lines().filter(|line| !today.contains(*line)).collect();
+        assert!(list.lines().count() > 10 && gone.is_empty(), "{}: {gone:#?}", path.display());
+    }
+}
+
 /// The last step before the moment of a `try=` fragment; `None` at the start of the run.
 fn last_step(fragment: &str) -> Option<String> {
     let moment = Moment::of_fragment(fragment).expect(fragment);

@@ -1,6 +1,7 @@
 //! The library's compatibility with released commits. See `tests/released/README.md`.
 
 mod figures;
+mod goals;
 mod state;
 mod stored;
 mod writer;

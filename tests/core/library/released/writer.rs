@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
 
+use hashslot_core::doctor::paste::without_passwords;
 use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::hand_in::HandIn;
 use hashslot_core::lab::incident::IncidentRequest;
@@ -21,7 +22,7 @@ use hashslot_lesson::Player;
 use hashslot_lesson::level::{ActionKind, ChallengeRequest};
 
 use super::state::State;
-use super::{new_release, read};
+use super::{goals, new_release, read};
 
 /// The prefix of the browser's keys for a site at the root of its origin.
 const SITE: &str = "hashslot / ";
@@ -35,6 +36,9 @@ fn what_this_version_stores_opens_again() {
         None => (scratch.path().to_owned(), 1),
     };
     let mut writer = Writer { folder, kept: BTreeMap::new() };
+    if new_release().is_some() {
+        writer.goals();
+    }
     let lessons = BUILTIN_LESSONS.iter().take(count).map(|builtin| writer.lesson(builtin));
     let mut labs: Vec<String> = lessons.collect();
     labs.truncate(2);
@@ -135,6 +139,8 @@ impl Writer {
             ("sandbox-on-a-copy", sandbox_on_a_copy()),
             ("pending-work", pending_work()),
             ("tried-remedy", tried_remedy()),
+            ("run-without-a-step", run_without_a_step()),
+            ("stop-start-and-first-slot", stop_start_and_first_slot()),
             ("sandbox", sandbox(Sandbox::default().shape, Version::Redis8_8)),
             ("sandbox-of-sentinels", sandbox(sentinels, Version::Valkey9)),
         ] {
@@ -176,6 +182,22 @@ impl Writer {
         self.link("skipped-challenge", &mut page);
     }
 
+    /// Stores each way to work on goals: its links, its progress on a site of its own, and the
+    /// hand-in of a student who is named after it.
+    fn goals(&mut self) {
+        for (way, pages) in goals::attempts() {
+            let mut labs = Vec::new();
+            for (id, mut page) in pages {
+                let link = self.link(&format!("goals-{id}-{way}"), &mut page);
+                let word = if page.show().lesson.pause == Pause::Over { "done" } else { "begun" };
+                self.kept.insert(format!("hashslot /{way}/ lesson {id}"), format!("{word} {link}"));
+                labs.push(link);
+            }
+            let hand_in = HandIn { student: way.into(), labs };
+            self.store("results", &format!("goals-{way}.lab"), &hand_in.write());
+        }
+    }
+
     fn drafts(&self) {
         let text = "---\r\ntitle: Gr\u{fc}\u{df}e\r\n---\r\n";
         let utf16: Vec<u8> =
@@ -184,12 +206,19 @@ impl Writer {
         self.store("drafts", "utf-16.txt", &Draft::of_file("a.md", &utf16).unwrap().store());
     }
 
-    /// Stores a link for each text in `diagnoses/` that has none.
+    /// Stores a link for each text in `diagnoses/` that has none. A link holds only the summary of
+    /// a recording, so each `.monitor` file gets that as a text.
     fn diagnoses(&self) {
-        for entry in fs::read_dir(self.folder.join("diagnoses")).into_iter().flatten() {
-            let path = entry.unwrap().path();
+        let files = || {
+            let entries = fs::read_dir(self.folder.join("diagnoses")).into_iter().flatten();
+            Vec::from_iter(entries.map(|entry| entry.unwrap().path()))
+        };
+        for path in files().iter().filter(|path| path.extension() == Some("monitor".as_ref())) {
+            fs::write(path.with_extension("txt"), without_passwords(&read(path))).unwrap();
+        }
+        for path in files().iter().filter(|path| path.extension() == Some("txt".as_ref())) {
             if !path.with_extension("link").exists() {
-                let link = paste_link::write(&read(&path)) + "\n";
+                let link = paste_link::write(&read(path)) + "\n";
                 fs::write(path.with_extension("link"), link).unwrap();
             }
         }
@@ -362,6 +391,32 @@ fn tried_remedy() -> TestLab {
     };
     page.shown(RequestKind::Try { lines: found.finding.unwrap().remedies.remove(0).steps });
     page.shown(RequestKind::CatchUp);
+    page
+}
+
+/// A lab that shows the run of an experiment, in which a master was not killed.
+fn run_without_a_step() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    for line in ["$ kill 7001", "$ run until 7004 is master", "> SET b 1"] {
+        page.print(line);
+        page.shown(RequestKind::CatchUp);
+    }
+    let ResponseKind::Diagnosis(found) = page.request(RequestKind::Diagnose { node: 7004 }) else {
+        panic!("7004 exists")
+    };
+    page.shown(RequestKind::RunWithout(found.experiment.unwrap().run.unwrap()));
+    page
+}
+
+/// A lab with the other words for `kill` and `restart`, and a reshard from the middle of a range.
+fn stop_start_and_first_slot() -> TestLab {
+    let mut page = TestLab::at("a-master-dies");
+    let reshard = "$ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+                   --cluster-to <id 7001> --cluster-slots 2 --cluster-yes --sim-first-slot 100";
+    for line in ["$ stop 7005", "$ start 7005", "$ run 5s", reshard, "$ run 2s"] {
+        page.print(line);
+        page.shown(RequestKind::CatchUp);
+    }
     page
 }
 
