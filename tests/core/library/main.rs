@@ -5,6 +5,7 @@
 mod addresses;
 mod client_diagnosis;
 mod client_mistakes;
+mod conditions;
 mod diagnosis;
 mod doc_links;
 mod docs;

@@ -50,7 +50,7 @@ impl World {
         })
     }
 
-    fn running(&self, port: Port) -> Option<&Node> {
+    pub(super) fn running(&self, port: Port) -> Option<&Node> {
         let server = self.server(self.find(port)?)?;
         server.is_running().then_some(&server.node)
     }
@@ -59,7 +59,7 @@ impl World {
         Some(self.node(port)?.known_as())
     }
 
-    fn peer_view(&self, by: Port, of: Port) -> Option<PeerView<'_>> {
+    pub(super) fn peer_view(&self, by: Port, of: Port) -> Option<PeerView<'_>> {
         self.running(by)?.peer_view(self.id_of(of)?)
     }
 

@@ -7,6 +7,7 @@ mod busy;
 pub(crate) mod effects;
 mod evaluate;
 mod event_loop;
+mod explain;
 mod isolation;
 mod machines;
 mod path_faults;
