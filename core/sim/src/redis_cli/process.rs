@@ -97,6 +97,12 @@ impl Process {
         }
     }
 
+    /// Whether the process waits for the ID of a node.
+    pub(crate) fn asks_for_node_id(&self) -> bool {
+        self.status() == Status::Asking
+            && self.program.as_ref().is_some_and(|program| program.asks_for_node_id)
+    }
+
     /// The progress of a reshard or a rebalance that is under way.
     pub fn progress(&self) -> Progress {
         self.program.as_ref().map(|program| program.progress()).unwrap_or_default()

@@ -92,6 +92,8 @@ pub struct Program {
     pub(crate) reverses_peers: bool,
     pub(super) progress: Progress,
     pub(super) exit_code: u8,
+    /// Whether the last question asks for the ID of a node.
+    pub(super) asks_for_node_id: bool,
     /// The remaining tasks, the next one last.
     stack: Vec<Task>,
     /// The tasks that the running callback has scheduled, the next one first.
@@ -128,6 +130,7 @@ impl Program {
             rng,
             progress: Progress::default(),
             exit_code: 0,
+            asks_for_node_id: false,
             stack: Vec::new(),
             scheduled: Vec::new(),
             awaiting: None,
@@ -264,6 +267,15 @@ impl Program {
         self.wait_for(Action::Read, move |program, outcome| match outcome {
             Outcome::Line(line) => then(program, line),
             _ => program.fail(),
+        });
+    }
+
+    /// Like [`Program::ask`], for a question whose answer is the ID of a node.
+    pub(super) fn ask_for_node(&mut self, question: impl Into<String>, then: impl Then<String>) {
+        self.asks_for_node_id = true;
+        self.ask(question, move |program, line| {
+            program.asks_for_node_id = false;
+            then(program, line);
         });
     }
 

@@ -58,7 +58,8 @@ impl Step {
     }
 
     /// The reverse of [`Step::with_ids`]: puts `<id PORT>` for each present ID of a node.
-    pub(crate) fn with_id_args(&self, world: &World) -> Step {
+    #[doc(hidden)]
+    pub fn with_id_args(&self, world: &World) -> Step {
         let ids = || world.servers().map(|(_, port, server)| (port, server.node.id()));
         let in_text = |text: &str| match text.len() < ID_LENGTH {
             true => text.to_owned(),

@@ -34,6 +34,12 @@ impl World {
         self.find_redis_cli(|status| status == Status::Asking).is_some()
     }
 
+    /// Returns whether a redis-cli process waits for the ID of a node.
+    #[doc(hidden)]
+    pub fn is_asked_for_node_id(&self) -> bool {
+        self.redis_clis().any(|(_, process)| process.asks_for_node_id())
+    }
+
     /// Returns whether the actor is a client that steps control: any but the workload and the
     /// external clients.
     pub fn is_scripted(&self, actor: ActorId) -> bool {

@@ -38,7 +38,7 @@ fn ask_count(p: &mut Program) {
 
 fn choose_target(p: &mut Program, count: i64, id: Option<String>) {
     let Some(id) = id else {
-        return p.ask("What is the receiving node ID? ", move |p, answer| {
+        return p.ask_for_node("What is the receiving node ID? ", move |p, answer| {
             choose_target(p, count, Some(answer).filter(|it| !it.is_empty()));
         });
     };
@@ -63,7 +63,7 @@ fn choose_target(p: &mut Program, count: i64, id: Option<String>) {
 }
 
 fn ask_source(p: &mut Program, request: Request) {
-    p.ask(format!("Source node #{}: ", request.sources.len() + 1), move |p, answer| {
+    p.ask_for_node(format!("Source node #{}: ", request.sources.len() + 1), move |p, answer| {
         let mut request = request.clone();
         match &*answer {
             "done" => propose(p, request),
