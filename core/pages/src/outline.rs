@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use hashslot_figure::LiveFigure;
 use hashslot_lab::reading::FIGURE_TAG;
-use hashslot_lesson::format::{Block, Inline, Lab, LessonStep, Markdown, Node, Predict, Quiz};
+use hashslot_lesson::format::{Block, Inline, Lab, Markdown, Node, Predict, Quiz, WrittenMove};
 
 use crate::anchors::Anchors;
 use crate::figure::{Figure, live};
@@ -80,8 +80,7 @@ impl<'a> Outline<'a> {
     fn add_block(&mut self, block: &'a Block) {
         let range = self.steps..self.steps + steps::of_block(block).len();
         self.steps = range.end;
-        let lines =
-            |solution: &[LessonStep]| solution.iter().map(|line| line.step.to_string()).collect();
+        let lines = |moves: &[WrittenMove]| moves.iter().map(|it| it.what.to_string()).collect();
         match block {
             Block::Prose(prose) => self.add_prose(&prose.text),
             Block::Lab(lab) if self.article.has_fixed_run() => {
@@ -90,11 +89,8 @@ impl<'a> Outline<'a> {
             Block::Lab(_) | Block::Look(_) => {}
             Block::Predict(predict) => self.parts.push(Part::Prediction(predict, range)),
             Block::Quiz(quiz) => self.parts.push(Part::Quiz(quiz)),
-            Block::Goal(goal) => self.parts.push(Part::Task(&goal.task, lines(&goal.solution))),
-            Block::Task(task) => {
-                let moves = task.moves.iter().map(|written| written.what.to_string());
-                self.parts.push(Part::Task(&task.text, moves.collect()));
-            }
+            Block::Goal(goal) => self.parts.push(Part::Task(&goal.task, lines(&goal.moves))),
+            Block::Task(task) => self.parts.push(Part::Task(&task.text, lines(&task.moves))),
             Block::Incident(incident) => {
                 let solution = incident.solution.iter().map(|line| line.action.to_string());
                 self.parts.push(Part::Task(&incident.symptom, solution.collect()));

@@ -58,7 +58,11 @@ fn markdown_of(block: &Block) -> Vec<&Markdown> {
             let options = options.flatten();
             [&quiz.question].into_iter().chain(options).chain([&quiz.explanation]).collect()
         }
-        Block::Goal(goal) => [&goal.task].into_iter().chain(&goal.hints).collect(),
+        Block::Goal(goal) => {
+            let labels = goal.wanted.iter().filter_map(|wanted| wanted.label.as_ref());
+            let notes = goal.notes.iter().map(|(_, note)| note);
+            [&goal.task].into_iter().chain(labels).chain(notes).chain(&goal.hints).collect()
+        }
         Block::Task(task) => {
             let notes = task.notes.iter().map(|(_, note)| note);
             let stars = task.challenge.iter().flat_map(|challenge| &challenge.stars);

@@ -10,8 +10,7 @@ use hashslot_base::Time;
 use hashslot_node::Version;
 use hashslot_sim::step::Step;
 
-use crate::format::answer::is_redirect_note;
-use crate::format::{FrontMatter, Goal};
+use crate::format::{FrontMatter, Goal, StepUse};
 use crate::transcript::read_refusal;
 use crate::{Observation, Player};
 
@@ -53,7 +52,6 @@ impl Goal {
     /// Returns the cost of `step`, given its output. A rejected step costs nothing.
     pub fn cost(&self, step: &Step, printed: &[String]) -> u32 {
         let is_refused = printed.iter().any(|line| read_refusal(line).is_some());
-        let redirects = printed.iter().filter(|line| is_redirect_note(line)).count();
-        if is_refused { 0 } else { self.price(step, redirects as u32) }
+        u32::from(!is_refused && self.use_of(step) == StepUse::Tool)
     }
 }

@@ -45,7 +45,8 @@ pub enum Finding {
 pub enum TaskFlaw {
     /// The task's conditions hold without any action.
     Idle,
-    /// A condition is false after the solution has run.
+    /// The solution does not finish the task. If a condition is false, a test reports
+    /// [`Flaw::Unmet`] instead.
     Missed,
     /// No button or field can send the command of a reply condition.
     Unreachable,
@@ -108,16 +109,20 @@ pub enum Flaw {
     Idle,
     /// A step of the solution was rejected, with this hint.
     Refused(String),
-    /// A condition is false after the solution has run.
+    /// A condition is false after the solution has run. A test reports [`Flaw::Unmet`] instead.
     Missed,
     /// The reference solution has a redundant step: the goal is already reached before it.
+    /// A test only warns of this.
     Needless,
-    /// The reference solution is redirected (MOVED or ASK), and each redirect costs an extra step.
+    /// The reference solution is redirected. No test reports this, since redirects are free.
     Redirected,
     /// These steps are a cheaper solution.
     Cheaper(Vec<String>),
     /// The search for a cheaper solution stopped after this many runs without being exhaustive.
     Unproven(usize),
+    /// A condition is false after the solution has run. Holds what the solution printed, and the
+    /// value that the condition had.
+    Unmet(String),
 }
 
 impl Flaw {
@@ -130,15 +135,16 @@ impl Flaw {
             }
             Flaw::Refused(hint) => ("this step of the solution was refused", hint.clone()),
             Flaw::Missed => {
-                let help = "all conditions must be true at one moment; does it need `run`?";
+                let help = "all conditions must be true at one moment";
                 ("the solution does not make this true", help.to_owned())
             }
+            Flaw::Unmet(details) => ("the solution does not make this true", details.clone()),
             Flaw::Needless => {
                 let help = "remove this step, and all after it";
                 ("the goal is reached before this step", help.to_owned())
             }
             Flaw::Redirected => {
-                let help = "each redirect counts as one more step: ask the right node";
+                let help = "ask the right node";
                 ("the solution follows redirects", help.to_owned())
             }
             Flaw::Cheaper(steps) => {

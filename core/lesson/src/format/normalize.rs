@@ -21,7 +21,10 @@ const PLAIN_SETTINGS: &[&str] = &[
     "sentinel",
 ];
 const PREDICT_KEYS: &[&str] = &["ask", "never", "counter"];
-const GOAL_KEYS: &[&str] = &["tools", "faults", "limit", "when", "hint", "solution"];
+const GOAL_KEYS: &[&str] = &[
+    "tools", "faults", "limit", "when", "hint", "solution", "then", "label", "note", "also",
+    "wrong", "shortcut",
+];
 
 /// Normalizes the lines of the front matter.
 pub(super) fn front_matter(lines: &[&str]) -> Vec<String> {
@@ -142,12 +145,12 @@ fn goal_line(line: String) -> String {
     let ascii = narrowed(&line);
     match (line.split_once(':').map(|(key, _)| key), ascii.find(ANSWERS)) {
         // Normalize only the `answers` keyword; the command and reply around it are user text.
-        (Some("when"), Some(at)) => {
+        (Some("when" | "then"), Some(at)) => {
             let before = ascii[..at].chars().count();
             let after = line.chars().skip(before + ANSWERS.len());
             line.chars().take(before).chain(ANSWERS.chars()).chain(after).collect()
         }
-        (Some("when" | "tools" | "faults" | "limit"), _) => ascii.replace('、', ","),
+        (Some("when" | "then" | "tools" | "faults" | "limit"), _) => ascii.replace('、', ","),
         _ => line,
     }
 }

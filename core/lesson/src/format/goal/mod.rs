@@ -4,11 +4,9 @@
 //! allowed tools, and a budget of steps. The lesson includes a solution, which tests replay; its
 //! cost is *par*, so par is never written explicitly.
 //!
-//! Only steps that use a tool count. Advancing time and read-only commands are free. Each redirect
-//! that a client follows counts as one more step, as it costs one more round trip.
+//! Only steps that use a tool count. Waits, read-only commands, redirects and slips are free.
 
 mod read;
-mod tool;
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::survival::Demand;
@@ -19,13 +17,11 @@ use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use super::answer::is_answer;
+use super::exercise::begins_with;
 use super::expected::{ExpectedLine, Ids};
-use super::markdown::Markdown;
-use super::predict::LessonStep;
+use super::{Comparison, LessonStep, Markdown, Move, Tool, Ways, WrittenMove, is_free_step};
 use crate::Refusal;
-pub(super) use read::{parse_condition, read};
-pub use tool::Tool;
-pub use tool::is_free_step;
+pub(super) use read::read;
 
 /// A `goal` block: a task with a step budget.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,7 +30,7 @@ pub struct Goal {
     pub line: usize,
     /// The task description.
     pub task: Markdown,
-    /// The verbs and commands that the learner may use.
+    /// The verbs, commands and gestures that the learner may use.
     pub tools: Vec<Tool>,
     /// The maximum number of steps that may use one of `tools`. Waits and reads are free.
     pub budget: Budget,
@@ -42,8 +38,19 @@ pub struct Goal {
     pub wanted: Vec<GoalCondition>,
     /// Hints, revealed one at a time.
     pub hints: Vec<Markdown>,
-    /// The steps of the reference solution.
+    /// The lines of the reference solution that are steps, not gestures.
     pub solution: Vec<LessonStep>,
+    /// The whole reference solution.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub moves: Vec<WrittenMove>,
+    /// Feedback on an attempt, as `(condition, text)`. The first whose condition holds is shown.
+    #[serde(default)]
+    pub notes: Vec<(GoalCondition, Markdown)>,
+    /// The other ways that a test plays.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub ways: Ways,
 }
 
 /// A goal's step limit. Waits and read-only commands do not count against it.
@@ -85,20 +92,28 @@ pub struct GoalCondition {
     pub text: String,
     /// The parsed condition.
     pub what: ConditionKind,
+    /// The author's words for it in the checklist.
+    #[serde(default)]
+    pub label: Option<Markdown>,
+    /// For a `then:` line, the conditions that must hold before its reply counts.
+    #[serde(default)]
+    pub after: Vec<GoalCondition>,
 }
 
-/// The kind of a goal condition: a cluster state, a command's reply, or tolerance of a failure.
+/// The kind of a condition: a cluster state, a reply, tolerance of a failure, or a count.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "fields are described with their variant")]
 pub enum ConditionKind {
     /// `condition` has held continuously for `held`.
     State { condition: Condition, held: SimDuration },
-    /// The learner has sent a command that starts with `words`, through `client` if given, and its
-    /// reply matched `output`.
+    /// A command that starts with `words` has got a reply that matches `output`. A `client` with a
+    /// port is the node that replied, and one with a name is the sender.
     Answer { client: Option<ClientName>, words: Vec<String>, output: Vec<ExpectedLine> },
     /// The cluster would survive the given node, machine or zone failures, which are simulated
     /// after each step.
     Survives(Demand),
+    /// A comparison of a cluster metric, such as `masters >= 3`.
+    Count(Comparison),
 }
 
 /// How a goal treats a step: counted against the budget, free, or forbidden.
@@ -115,27 +130,14 @@ pub enum StepUse {
 impl Goal {
     /// Classifies `step` as a tool use, free or forbidden.
     pub fn use_of(&self, step: &Step) -> StepUse {
-        match step {
-            _ if self.tools.iter().any(|tool| tool.covers(step)) => StepUse::Tool,
-            _ if tool::is_free_step(step) => StepUse::Free,
-            _ => StepUse::Forbidden,
+        let covering = || self.tools.iter().filter(|tool| tool.covers(step));
+        if covering().any(|tool| !tool.only_prepares(step)) {
+            StepUse::Tool
+        } else if covering().next().is_some() || is_free_step(step) {
+            StepUse::Free
+        } else {
+            StepUse::Forbidden
         }
-    }
-
-    /// Returns the cost of an executed step that has followed this many `redirects`.
-    pub(crate) fn price(&self, step: &Step, redirects: u32) -> u32 {
-        if self.use_of(step) != StepUse::Tool {
-            return 0;
-        }
-        // Redirects cost nothing if a condition names the prompt to use, since finding the right
-        // node is then not part of the task.
-        let names_node = |wanted: &GoalCondition| {
-            matches!(wanted.what, ConditionKind::Answer { client: Some(_), .. })
-        };
-        if self.wanted.iter().any(names_node) {
-            return 1;
-        }
-        1 + redirects
     }
 
     /// Fails if `line` is not allowed after `spent` steps.
@@ -156,15 +158,24 @@ impl Goal {
         }
     }
 
-    /// Lists the verbs and commands that the goal allows, each in backticks.
+    /// Lists the tools that the goal allows, each in backticks.
     pub fn tool_list(&self) -> Arg {
         Arg::list(self.tools.iter().map(|tool| format!("`{tool}`")))
     }
 
-    /// The cost of the reference solution, which must be minimal.
+    /// The cost of the reference solution, which earns all stars.
     pub fn par(&self) -> u32 {
-        let counts = |counter: &&LessonStep| self.use_of(&counter.step) == StepUse::Tool;
-        self.solution.iter().filter(counts).count() as u32
+        self.price_of(&self.moves)
+    }
+
+    /// The cost of `moves`, if none of them is a slip.
+    pub(crate) fn price_of(&self, moves: &[WrittenMove]) -> u32 {
+        let price = |written: &WrittenMove| match &written.what {
+            Move::Step(step) => u32::from(self.use_of(step) == StepUse::Tool),
+            Move::Gesture(play) => play.gesture.price(),
+            Move::Press { .. } | Move::Choose { .. } | Move::Broadcast(_) => 0,
+        };
+        moves.iter().map(price).sum()
     }
 
     /// Returns the rating for a solution that cost `spent`: three stars at par, two for one step
@@ -179,20 +190,20 @@ impl Goal {
 }
 
 impl GoalCondition {
-    /// Whether `step` and its output satisfy this reply condition. Always `false` for a state
-    /// condition.
+    /// Whether `step` and its output satisfy this reply condition; `false` for any other condition.
+    /// The judge also reads the trace, which has the replies that the output leaves out.
     pub fn is_answered_by(&self, step: &Step, printed: &[String]) -> bool {
         let ConditionKind::Answer { client, words, output } = &self.what else { return false };
         let (Some(by), Some(args)) = (sender_of(step), step.sent_command()) else { return false };
         client.as_ref().is_none_or(|client| *client == by)
-            && tool::begins_with(&args, words)
+            && begins_with(&args, words)
             && is_answer(output, printed, &mut Ids::default())
     }
 }
 
 /// Returns the client to which a command is attributed: `redis-cli -p 7000 GET k` counts as sent
 /// from the prompt `7000>`.
-fn sender_of(step: &Step) -> Option<ClientName> {
+pub(crate) fn sender_of(step: &Step) -> Option<ClientName> {
     match step {
         Step::Command { client, .. } => Some(client.clone()),
         Step::RedisCli(call) => {

@@ -15,7 +15,9 @@ use hashslot_sim::step::{Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostics;
-use super::{Block, Diagnostic, ExpectedLine, Lesson, LessonStep, Markdown, Staging};
+use super::{
+    Block, Diagnostic, ExpectedLine, GoalCondition, Lesson, LessonStep, Markdown, Staging,
+};
 pub use causes::Causes;
 pub use flaw::IncidentFlaw;
 pub(super) use read::{KEY_NAMES, read};
@@ -77,6 +79,8 @@ pub enum RequirementKind {
     Survives(Demand),
     /// All running nodes agree on the cluster's configuration.
     Settled,
+    /// A state or a count, as in a goal.
+    Holds(GoalCondition),
 }
 
 /// A `solution:` line of an incident. Unlike in a goal, it may be a query such as `$ log`.

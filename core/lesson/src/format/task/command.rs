@@ -8,7 +8,7 @@ use hashslot_sim::step::Step;
 use serde::{Deserialize, Serialize};
 
 use super::moves::EVERY_NODE;
-use super::read::whole;
+use crate::format::exercise::whole;
 
 /// The maximum number of commands that one form stands for.
 const INSTANCES_MAX: usize = 200;

@@ -1,4 +1,4 @@
-//! Gestures: the UI actions that a level's task can offer, and their equivalent typed steps.
+//! Gestures: the UI actions that an exercise can offer, and their equivalent typed steps.
 
 use std::fmt;
 
@@ -59,6 +59,23 @@ impl Gesture {
     /// Whether the gesture acts on no particular node or machine.
     pub(crate) fn is_button(self) -> bool {
         matches!(self, Gesture::AddMaster | Gesture::Balance | Gesture::Heal | Gesture::Wait)
+    }
+
+    /// The cost of the gesture in a goal. A hand-over is a command to each of two nodes.
+    pub(crate) fn price(self) -> u32 {
+        if self == Gesture::HandOver { 2 } else { 1 }
+    }
+
+    /// Whether `step` is one of the free steps around the step that has the gesture's price.
+    pub(crate) fn is_prepared_by(self, step: &Step) -> bool {
+        let is_placement = matches!(step, Step::Machine(MachineStep::Place { .. }));
+        match self {
+            Gesture::AddMaster | Gesture::AddReplica => {
+                is_placement || matches!(*step.without_address(), Step::AddNode(_))
+            }
+            Gesture::Place => !is_placement,
+            _ => false,
+        }
     }
 }
 
@@ -123,7 +140,7 @@ pub(super) fn spellings() -> impl Iterator<Item = (&'static str, Gesture)> {
 }
 
 /// The gesture that `text` may begin with, mistyped.
-pub(super) fn nearest_gesture(text: &str) -> Option<Gesture> {
+pub fn nearest_gesture(text: &str) -> Option<Gesture> {
     let text = text.to_lowercase();
     let is_name = |word: &&str| !word.contains(|sign: char| sign.is_ascii_digit());
     let words: Vec<&str> = text.split_whitespace().take_while(is_name).collect();
@@ -132,7 +149,7 @@ pub(super) fn nearest_gesture(text: &str) -> Option<Gesture> {
 }
 
 /// The help for `text`, which should have begun with a gesture.
-pub(super) fn suggestion(text: &str) -> String {
+pub fn suggestion(text: &str) -> String {
     match nearest_gesture(text) {
         Some(gesture) => format!("did you mean `{gesture}`?"),
         None => format!("the gestures are: {}", NAMES.map(|(name, _)| name).join(", ")),
@@ -151,7 +168,7 @@ pub struct GestureTool {
 
 impl GestureTool {
     /// Parses a name and optional ports, as in `stop 7000 7001`.
-    pub(super) fn parse(text: &str) -> Option<GestureTool> {
+    pub(crate) fn parse(text: &str) -> Option<GestureTool> {
         let words: Vec<&str> = text.split_whitespace().collect();
         let first_port = words.iter().position(|word| Port::parse(word).is_some());
         let (name, ports) = words.split_at(first_port.unwrap_or(words.len()));
@@ -166,7 +183,7 @@ impl GestureTool {
         self.nodes.is_empty() || self.nodes.iter().any(|node| node.number() == port)
     }
 
-    pub(super) fn covers(&self, step: &Step) -> bool {
+    pub(crate) fn covers(&self, step: &Step) -> bool {
         use Gesture::*;
         let sends = |command: &str| {
             Tool::Command(command.split(' ').map(str::to_owned).collect()).covers(step)

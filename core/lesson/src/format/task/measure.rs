@@ -93,6 +93,20 @@ impl Measure {
         Ok(measure)
     }
 
+    /// The node that the measure is about.
+    pub(crate) fn node(self) -> Option<Port> {
+        use Measure::*;
+        match self {
+            KeysOn(node) | SlotsOn(node) | RestartsOf(node) | Stopped(node) => Some(node),
+            _ => None,
+        }
+    }
+
+    /// Whether the number changes only with the learner's steps, and not as time passes.
+    pub(crate) fn counts_steps(self) -> bool {
+        matches!(self, Measure::Moves | Measure::Redirects | Measure::MovedKeys)
+    }
+
     /// Whether the number never falls during a run.
     pub(crate) fn only_grows(self) -> bool {
         use Measure::*;
@@ -159,7 +173,7 @@ pub struct Comparison {
 
 impl Comparison {
     /// Parses `MEASURE >= N`, `<= N` or `= N`; `None` if `text` compares nothing.
-    pub(super) fn parse(text: &str) -> Option<Result<Comparison, TextError>> {
+    pub(crate) fn parse(text: &str) -> Option<Result<Comparison, TextError>> {
         let (left, number) = text.split_once('=')?;
         let name = left.trim_end_matches(['<', '>']).trim();
         let wrong = |message: String, help: String| {

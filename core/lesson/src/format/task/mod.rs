@@ -18,12 +18,13 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostics;
 use super::{
-    Block, ConditionKind, GoalCondition, Lesson, LessonStep, Markdown, Tool, is_free_step,
+    Block, ConditionKind, GoalCondition, Lesson, LessonStep, Markdown, Tool, Ways, is_free_step,
 };
 pub(crate) use challenge::SlotRole;
 pub use challenge::{Challenge, Decision, DecisionOption, HiddenStep, Star, Way};
 pub use command::{CommandForm, Recipient};
 pub use gesture::{Gesture, GestureTool};
+pub(super) use gesture::{nearest_gesture, suggestion};
 pub use measure::{Comparison, Measure};
 pub(crate) use moves::EVERY_NODE;
 pub use moves::{Move, Object, Play, WrittenMove};
@@ -71,6 +72,13 @@ pub struct Task {
     #[doc(hidden)]
     #[serde(default)]
     pub challenge: Option<Challenge>,
+    /// The verbs and commands that the learner may type, with any arguments.
+    #[serde(default)]
+    pub typed_tools: Vec<Tool>,
+    /// The other ways that a test plays. A challenge keeps its own.
+    #[doc(hidden)]
+    #[serde(default)]
+    pub ways: Ways,
 }
 
 /// A button, or a text field with a button.
@@ -95,6 +103,15 @@ pub enum TaskCondition {
     Count(Comparison),
 }
 
+impl From<GoalCondition> for TaskCondition {
+    fn from(wanted: GoalCondition) -> TaskCondition {
+        match wanted.what {
+            ConditionKind::Count(comparison) => TaskCondition::Count(comparison),
+            _ => TaskCondition::Goal(wanted),
+        }
+    }
+}
+
 /// The marker in a step's arguments that is replaced by the learner's text input.
 const BLANK: &str = "___";
 
@@ -110,6 +127,12 @@ impl Task {
         is_free_step(step) || self.offers(step)
     }
 
+    /// Whether the task offers something that only the terminal can do.
+    #[doc(hidden)]
+    pub fn needs_typing(&self) -> bool {
+        !self.commands.is_empty() || !self.typed_tools.is_empty()
+    }
+
     /// The stars of a verdict on this task. A challenge's `spent` is the number of missed stars.
     #[doc(hidden)]
     pub fn stars(&self, spent: Option<u32>) -> usize {
@@ -120,7 +143,7 @@ impl Task {
     /// The line of a reply condition on the command of a button or field, if no text makes any
     /// of them send its arguments.
     pub(crate) fn unreachable_condition(&self) -> Option<usize> {
-        let has_only_controls = self.tool(Gesture::Ask).is_none() && self.commands.is_empty();
+        let has_only_controls = self.tool(Gesture::Ask).is_none() && !self.needs_typing();
         self.wanted.iter().filter(|_| has_only_controls).find_map(|wanted| {
             let TaskCondition::Goal(wanted) = wanted else { return None };
             let ConditionKind::Answer { words, .. } = &wanted.what else { return None };
@@ -143,6 +166,7 @@ impl Task {
         let mut offered = self.controls.iter().flat_map(|control| &control.steps);
         self.commands.iter().any(|form| form.covers(step))
             || self.tools.iter().any(|tool| tool.covers(step))
+            || self.typed_tools.iter().any(|tool| tool.covers(step))
             || offered.any(|offered| Tool::of(offered).is_some_and(|tool| tool.covers(step)))
     }
 

@@ -7,7 +7,7 @@ use hashslot_sim::step::{ClientName, Line, Port, Step, VERBS, Verb};
 use serde::{Deserialize, Serialize};
 
 use super::gesture::{Gesture, nearest_gesture, spellings, suggestion};
-use super::read::whole;
+use crate::format::exercise::whole;
 use crate::format::predict::read_counter;
 
 /// The prompt of a command that goes to every running node.
@@ -105,6 +105,12 @@ impl Move {
         };
         let play = Play::parse(gesture, rest);
         play.map(Move::Gesture).ok_or_else(|| needs(format!("{gesture}{}", operands(gesture))))
+    }
+
+    /// Whether `text` begins with the name of a gesture, `press` or `choose`.
+    pub(crate) fn is_named_in(text: &str) -> bool {
+        let mut names = spellings().map(|(name, _)| name).chain(["press", "choose"]);
+        names.any(|name| after(text, name).is_some())
     }
 }
 

@@ -1,21 +1,18 @@
 //! Parser for `level-task` and `level-challenge` blocks: the text, then `KEY: VALUE` lines.
 
-use hashslot_base::{SimDuration, TextError, narrowed, nearest};
+use hashslot_base::TextError;
 use hashslot_sim::step::{Line, Step};
 
-use super::gesture::suggestion;
 use super::read_challenge::{KEY_NAMES as CHALLENGE_KEYS, LIMIT_DEFAULT};
-use super::{
-    Challenge, CommandForm, Comparison, Control, Gesture, GestureTool, Move, Task, TaskCondition,
-    WrittenMove, has_blank,
-};
+use super::{Challenge, CommandForm, Control, Gesture, Task, TaskCondition, has_blank};
 use crate::format::blocks::{Fence, SourceLine};
 use crate::format::diagnostic::Diagnostics;
-use crate::format::goal::parse_condition;
+use crate::format::exercise::{
+    Dialect, Keys, Parts, Syntax, momentary_condition, read_rows, whole,
+};
 use crate::format::names::Names;
 use crate::format::predict::read_counter;
-use crate::format::spacing::push_line;
-use crate::format::{Block, ConditionKind, ExpectedLine, LessonStep, Markdown};
+use crate::format::{Block, Markdown, Tool};
 
 const KEY_NAMES: [&str; 10] =
     ["tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution"];
@@ -27,13 +24,15 @@ pub fn key_names(is_challenge: bool) -> Vec<&'static str> {
 
 /// A partially parsed task.
 struct Draft<'a> {
-    task: Task,
-    text: Vec<&'a str>,
-    hints: Vec<String>,
-    /// The most recent key; indented lines continue its value.
-    key: Option<&'a str>,
-    /// The steps whose nodes and clients must exist.
-    steps: Vec<(SourceLine<'a>, Step)>,
+    parts: Parts<'a>,
+    challenge: Option<Challenge>,
+    controls: Vec<Control>,
+    /// The steps of the controls, whose nodes and clients must exist.
+    control_steps: Vec<(SourceLine<'a>, Step)>,
+    commands: Vec<CommandForm>,
+    hides_slots: bool,
+    hides_pin: bool,
+    clock_waits: bool,
 }
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
@@ -56,184 +55,148 @@ fn read_task(
     diagnostics: &mut Diagnostics,
     names: &mut Names,
 ) -> Block {
-    let task = Task {
-        line: fence.line,
-        text: Markdown::parse(""),
-        tools: Vec::new(),
-        controls: Vec::new(),
-        wanted: Vec::new(),
-        notes: Vec::new(),
-        hints: Vec::new(),
-        solution: Vec::new(),
-        hides_slots: false,
-        clock_waits: false,
-        moves: Vec::new(),
-        commands: Vec::new(),
-        hides_pin: false,
-        challenge,
+    let is_challenge = challenge.is_some();
+    let syntax = Syntax {
+        block: "a task",
+        text: "text",
+        keys: &key_names(is_challenge),
+        later_keys: if is_challenge { &["then"] } else { &["then", "also", "wrong"] },
     };
-    let mut draft =
-        Draft { task, text: Vec::new(), hints: Vec::new(), key: None, steps: Vec::new() };
-    let mut has_errors = false;
-    for row in fence.rows() {
-        if let Err(error) = draft.read_row(row) {
-            has_errors = true;
-            diagnostics.add(row.number, error);
-        }
-    }
-    let Draft { mut task, text, hints, steps, .. } = draft;
-    for written in &task.moves {
-        if let Move::Gesture(play) = &written.what
-            && matches!(play.gesture, Gesture::AddMaster | Gesture::AddReplica)
-        {
-            names.add_next_node();
-        }
-    }
-    if let Some(goal) = task.challenge.as_ref().and_then(|challenge| challenge.stars.first())
-        && task.wanted.is_empty()
-    {
-        task.wanted = goal.wanted.clone();
-    }
-    for (row, step) in steps {
+    let mut draft = Draft {
+        parts: Parts::new(if is_challenge { Dialect::Challenge } else { Dialect::Task }),
+        challenge,
+        controls: Vec::new(),
+        control_steps: Vec::new(),
+        commands: Vec::new(),
+        hides_slots: false,
+        hides_pin: false,
+        clock_waits: false,
+    };
+    let rows = read_rows(fence, &syntax, &mut draft, diagnostics);
+
+    // A control may use a node that the solution adds, and the other way round.
+    let (adding, using): (Vec<_>, Vec<_>) = std::mem::take(&mut draft.control_steps)
+        .into_iter()
+        .partition(|(_, step)| defines_name(step));
+    for (row, step) in adding {
         names.check(&Line::Step(step), row, diagnostics);
     }
-    task.text = Markdown::parse(text.join("\n").trim());
-    task.hints = hints.iter().map(|hint| Markdown::parse(hint)).collect();
-    if !has_errors {
+    draft.parts.check_names(names, diagnostics);
+    for (row, step) in using {
+        names.check(&Line::Step(step), row, diagnostics);
+    }
+
+    let task = draft.into_task(fence.line, Markdown::parse(&rows.text));
+    if !rows.has_errors {
         check(&task, diagnostics);
     }
     Block::Task(Box::new(task))
 }
 
-impl<'a> Draft<'a> {
-    fn read_row(&mut self, row: SourceLine<'a>) -> Result<(), TextError> {
-        let text = row.text;
-        let (word, value) = text.split_once(':').unwrap_or(("", text));
-        let column = |value: &str| text.chars().count() - value.trim_start().chars().count();
-        let is_word = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_lowercase());
-        let keys = key_names(self.task.challenge.is_some());
-        if keys.contains(&word) {
-            self.key = Some(word);
-            self.read_value(word, row, value.trim()).map_err(|error| error.shifted(column(value)))
-        } else if let Some(near) = nearest(word, keys).filter(|_| is_word) {
-            Err(whole(word, format!("unknown key `{word}`"), format!("did you mean `{near}`?")))
-        } else if self.key.is_none() {
-            self.text.push(text);
-            Ok(())
-        } else if text.trim().is_empty() {
-            Ok(())
-        } else {
-            self.read_continuation(row).map_err(|error| error.shifted(column(text)))
-        }
-    }
+fn defines_name(step: &Step) -> bool {
+    matches!(*step.without_address(), Step::AddNode(_) | Step::AddSentinel(_) | Step::Client { .. })
+}
 
-    fn read_value(&mut self, key: &str, row: SourceLine<'a>, value: &str) -> Result<(), TextError> {
-        let task = &mut self.task;
-        if let Some(challenge) = task.challenge.as_mut().filter(|_| CHALLENGE_KEYS.contains(&key)) {
+impl<'a> Keys<'a> for Draft<'a> {
+    fn read_value(
+        &mut self,
+        key: &'static str,
+        row: SourceLine<'a>,
+        value: &'a str,
+    ) -> Result<(), TextError> {
+        if let Some(challenge) = self.challenge_with(key) {
             return challenge.read_value(key, row, value);
         }
         match (key, value) {
-            ("tools", _) => {
-                task.tools.extend(value.split(',').map(tool).collect::<Result<Vec<_>, _>>()?);
-            }
             ("button" | "field", "") => return Err(whole(value, "this has no label", "write one")),
-            ("button" | "field", _) => task.controls.push(Control {
+            ("button" | "field", _) => self.controls.push(Control {
                 label: value.to_owned(),
                 is_field: key == "field",
                 steps: Vec::new(),
             }),
-            ("command", _) => task.commands.push(CommandForm::parse(value)?),
-            ("hide", "pin") => task.hides_pin = true,
-            ("hide", "slots") => task.hides_slots = true,
+            ("command", _) => self.commands.push(CommandForm::parse(value)?),
+            ("hide", "pin") => self.hides_pin = true,
+            ("hide", "slots") => self.hides_slots = true,
             ("hide", _) => {
                 return Err(whole(value, "this cannot be hidden", "write `slots` or `pin`"));
             }
-            ("clock", "waits") => task.clock_waits = true,
+            ("clock", "waits") => self.clock_waits = true,
             ("clock", _) => {
                 return Err(whole(value, "the clock cannot do this", "write `clock: waits`"));
             }
-            ("when", _) => task.wanted.push(condition(row, value)?),
-            ("note", _) => {
-                let help = "write `note: CONDITION | TEXT`";
-                let parts = value.split_once(" | ");
-                let (when, text) = parts.ok_or_else(|| whole(value, "this has no text", help))?;
-                task.notes.push((condition(row, when.trim())?, Markdown::parse(text.trim())));
-            }
-            ("hint", _) => self.hints.push(value.to_owned()),
-            (_, "") => {}
-            _ => {
-                let (line, what) = (row.number, Move::parse(value)?);
-                if let Move::Step(step) = &what {
-                    self.steps.push((row, step.clone()));
-                    task.solution.push(LessonStep { line, step: step.clone() });
-                }
-                task.moves.push(WrittenMove { line, what });
-            }
+            _ => return self.parts.read_value(key, row, value),
         }
         Ok(())
     }
 
-    /// Appends an indented line to the value of the last key.
-    fn read_continuation(&mut self, row: SourceLine<'a>) -> Result<(), TextError> {
+    fn read_indented(&mut self, key: &'static str, row: SourceLine<'a>) -> Result<bool, TextError> {
         let text = row.text.trim();
-        let indent = row.text.len() - row.text.trim_start_matches(' ').len();
-        let key = self.key.filter(|_| indent >= 2);
-        match (key, &mut self.task.challenge) {
-            (Some(key @ "solution"), _) => return self.read_value(key, row, text),
-            (Some(key), Some(challenge)) if CHALLENGE_KEYS.contains(&key) => {
-                return challenge.read_item(key, row, text);
-            }
-            _ => {}
+        if let Some(challenge) = self.challenge_with(key) {
+            return challenge.read_item(key, row, text).map(|()| true);
         }
-        let Draft { task, hints, .. } = self;
-        match (key, task.controls.last_mut(), hints.last_mut(), task.wanted.last_mut()) {
-            (Some(key @ ("button" | "field")), Some(control), ..) => {
+        match (key, self.controls.last_mut()) {
+            ("button" | "field", Some(control)) => {
                 let step = read_counter(key, text)?;
-                self.steps.push((row, step.clone()));
+                self.control_steps.push((row, step.clone()));
                 control.steps.push(step);
-                return Ok(());
+                Ok(true)
             }
-            (Some("hint"), _, Some(hint), _) => {
-                push_line(hint, text);
-                return Ok(());
-            }
-            (Some("when"), .., Some(TaskCondition::Goal(wanted))) => {
-                if let ConditionKind::Answer { output, .. } = &mut wanted.what {
-                    output.push(ExpectedLine::parse(row.number, &row.text[indent.min(4)..]));
-                    return Ok(());
-                }
-            }
-            _ => {}
+            _ => self.parts.read_indented(key, row),
         }
-        let keys = key_names(task.challenge.is_some()).join(":, ");
-        let help = format!("after the text, a line begins with one of: {keys}:");
-        Err(whole(text, "this is not part of a task", help))
     }
 }
 
-pub(super) fn whole(text: &str, message: impl Into<String>, help: impl Into<String>) -> TextError {
-    TextError::new(1, text.chars().count(), message.into(), help.into())
-}
+impl Draft<'_> {
+    /// The challenge, if `key` is one of its own keys. `also:` and `wrong:` are shared.
+    fn challenge_with(&mut self, key: &str) -> Option<&mut Challenge> {
+        let is_own = CHALLENGE_KEYS.contains(&key) && !matches!(key, "also" | "wrong");
+        self.challenge.as_mut().filter(|_| is_own)
+    }
 
-fn tool(text: &str) -> Result<GestureTool, TextError> {
-    GestureTool::parse(text).ok_or_else(|| {
-        TextError::new(1, 0, format!("`{}` is not a gesture", text.trim()), suggestion(text))
-    })
+    fn into_task(self, line: usize, text: Markdown) -> Task {
+        let Draft { mut parts, mut challenge, .. } = self;
+        let mut wanted: Vec<TaskCondition> =
+            parts.wanted.iter().map(|(_, wanted)| wanted.clone().into()).collect();
+        if let Some(challenge) = &mut challenge {
+            challenge.also = std::mem::take(&mut parts.ways.also);
+            challenge.wrong = std::mem::take(&mut parts.ways.wrong);
+            if let Some(goal) = challenge.stars.first().filter(|_| wanted.is_empty()) {
+                wanted.clone_from(&goal.wanted);
+            }
+        }
+
+        let mut gestures = Vec::new();
+        let mut typed_tools = Vec::new();
+        for tool in std::mem::take(&mut parts.tools) {
+            match tool {
+                Tool::Gesture(gesture) => gestures.push(gesture),
+                typed => typed_tools.push(typed),
+            }
+        }
+
+        Task {
+            line,
+            text,
+            tools: gestures,
+            typed_tools,
+            controls: self.controls,
+            commands: self.commands,
+            wanted,
+            hints: parts.hints(),
+            solution: parts.steps(),
+            moves: parts.moves(),
+            notes: parts.notes.into_iter().map(|(when, text)| (when.into(), text)).collect(),
+            ways: parts.ways,
+            hides_slots: self.hides_slots,
+            hides_pin: self.hides_pin,
+            clock_waits: self.clock_waits,
+            challenge,
+        }
+    }
 }
 
 pub(crate) fn condition(row: SourceLine, text: &str) -> Result<TaskCondition, TextError> {
-    if let Some(comparison) =
-        Comparison::parse(&narrowed(text)).filter(|_| !text.contains(" answers "))
-    {
-        return comparison.map(TaskCondition::Count);
-    }
-    let condition = parse_condition(row, text)?;
-    match condition.what {
-        ConditionKind::State { held, .. } if held > SimDuration::ZERO => {
-            Err(whole(text, "a task is checked only after each action", "leave `for` out"))
-        }
-        _ => Ok(TaskCondition::Goal(condition)),
-    }
+    momentary_condition(row, text).map(TaskCondition::from)
 }
 
 /// Checks that a task is complete, and that its solution uses its tools.
@@ -243,8 +206,7 @@ fn check(task: &Task, diagnostics: &mut Diagnostics) {
         control.is_field && !args.into_iter().any(|args| args.iter().any(has_blank))
     };
     let challenge = task.challenge.as_ref();
-    let has_tools =
-        !(task.tools.is_empty() && task.controls.is_empty() && task.commands.is_empty());
+    let has_tools = !task.tools.is_empty() || !task.controls.is_empty() || task.needs_typing();
     let has_pace = challenge.is_some_and(|challenge| challenge.pace.is_some());
     let missing = [
         (
@@ -282,7 +244,7 @@ fn check(task: &Task, diagnostics: &mut Diagnostics) {
         challenge.check(task.line, diagnostics);
     }
     for written in task.solution.iter().filter(|written| !task.allows(&written.step)) {
-        let help = "add a gesture to `tools:`, or a `button:` with this command";
+        let help = "add it to `tools:`, or add a `button:` with this command";
         diagnostics.add_line(written.line, "the solution uses something that is no tool", help);
     }
 }

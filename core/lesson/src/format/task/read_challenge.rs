@@ -3,12 +3,11 @@
 use hashslot_base::{Layer, SimDuration, TextError, narrowed};
 use hashslot_sim::step::{Name, Port};
 
-use super::read::{condition, whole};
-use super::{
-    Challenge, Decision, DecisionOption, HiddenStep, Move, SlotRole, Star, Way, WrittenMove,
-};
+use super::read::condition;
+use super::{Challenge, Decision, DecisionOption, HiddenStep, SlotRole, Star};
 use crate::format::blocks::SourceLine;
 use crate::format::diagnostic::Diagnostics;
+use crate::format::exercise::whole;
 use crate::format::front_matter::{STAGE_KEYS, read_stage, split_list};
 use crate::format::settings::{self, Keys};
 use crate::format::{Markdown, Stage, normalize};
@@ -30,7 +29,6 @@ impl Challenge {
         row: SourceLine,
         value: &str,
     ) -> Result<(), TextError> {
-        let way = || Way { line: row.number, name: value.to_owned(), moves: Vec::new() };
         match key {
             "cluster" => self.cluster = Some(parse_stage(value)?),
             "layers" => {
@@ -66,8 +64,6 @@ impl Challenge {
                 let help = "write `stars: in order`, or `star: TEXT` for one star";
                 return Err(whole(value, "this is no rule for the stars", help));
             }
-            "also" => self.also.push(way()),
-            "wrong" => self.wrong.push(way()),
             _ => return self.read_item(key, row, value),
         }
         Ok(())
@@ -97,12 +93,6 @@ impl Challenge {
             "star" => {
                 if let Some(star) = self.stars.last_mut() {
                     star.wanted.push(condition(row, text)?);
-                }
-            }
-            "also" | "wrong" => {
-                let ways = if key == "also" { &mut self.also } else { &mut self.wrong };
-                if let Some(way) = ways.last_mut() {
-                    way.moves.push(WrittenMove { line: row.number, what: Move::parse(text)? });
                 }
             }
             _ => return Err(whole(text, format!("`{key}:` has only one line"), "join the lines")),

@@ -1,0 +1,83 @@
+//! Parser for the value of `when:`: a state, a count, a reply, or a loss to survive.
+
+use hashslot_base::{SimDuration, TextError, narrowed};
+use hashslot_diagnosis::survival::Demand;
+use hashslot_sim::condition::Condition;
+use hashslot_sim::step::{Line, Step};
+
+use crate::format::blocks::SourceLine;
+use crate::format::{Comparison, ConditionKind, ExpectedLine, GoalCondition};
+
+/// Parses a condition. Error columns are relative to `text`.
+pub fn parse_condition(row: SourceLine, text: &str) -> Result<GoalCondition, TextError> {
+    if let Some(error) = joined_conditions(text) {
+        return Err(error);
+    }
+
+    let what = match (text.split_once(" answers "), Comparison::parse(&narrowed(text))) {
+        (Some((asked, answer)), _) => read_answer(row, asked, answer)?,
+        (None, Some(comparison)) => ConditionKind::Count(comparison?),
+        (None, None) => read_state(text)?,
+    };
+    let text = text.to_owned();
+    Ok(GoalCondition { line: row.number, text, what, label: None, after: Vec::new() })
+}
+
+/// Rejects a `when:` line that joins conditions, as in `A and B`. An expected reply may also
+/// contain "and", so the error is returned only if one side parses as a state condition.
+fn joined_conditions(text: &str) -> Option<TextError> {
+    const ALL: &str = "write one `when:` line for each; all of them must be true at one moment";
+    const ANY: &str = "keep one of them: a goal cannot have alternatives";
+    let joins = [(" and ", ALL), (" && ", ALL), (", ", ALL), (" or ", ANY), (" || ", ANY)];
+    let lower = text.to_ascii_lowercase();
+    joins.into_iter().find_map(|(join, help)| {
+        let at = lower.find(join)?;
+        read_state(&text[..at]).or_else(|_| read_state(&text[at + join.len()..])).ok()?;
+        let column = text[..at].chars().count() + 1 + usize::from(join.starts_with(' '));
+        let message = "a `when:` line has only one condition";
+        Some(TextError::new(column, join.trim().len(), message, help))
+    })
+}
+
+/// Parses `CONDITION`, `CONDITION for DURATION` or `survives LOSS`.
+fn read_state(text: &str) -> Result<ConditionKind, TextError> {
+    if let Some(losses) = text.strip_prefix("survives") {
+        return Demand::parse(losses).map(ConditionKind::Survives).ok_or_else(|| {
+            let help =
+                "write `survives any zone` or `survives zone a`; likewise `machine` and `node`";
+            TextError::new(1, text.chars().count(), "this names no loss", help)
+        });
+    }
+    let Some((condition, span)) = text.rsplit_once(" for ") else {
+        return Ok(ConditionKind::State {
+            condition: Condition::parse(text)?,
+            held: SimDuration::ZERO,
+        });
+    };
+    let condition_read = Condition::parse(condition)?;
+    let held = span.trim().parse::<SimDuration>().ok().filter(|&held| held <= Step::RUN_MAX);
+    let held = held.ok_or_else(|| {
+        let column = condition.chars().count() + " for ".chars().count() + 1;
+        let message = format!("`{span}` is not a duration of at most 1h");
+        TextError::new(column, span.chars().count(), message, "write it as in `for 30s`")
+    })?;
+    Ok(ConditionKind::State { condition: condition_read, held })
+}
+
+/// Parses `[PROMPT] COMMAND answers OUTPUT`.
+fn read_answer(row: SourceLine, asked: &str, answer: &str) -> Result<ConditionKind, TextError> {
+    let any_client = "> ";
+    let (line, lead) = match Line::has_prompt(asked) {
+        true => (asked.to_owned(), 0),
+        false => (format!("{any_client}{asked}"), any_client.len()),
+    };
+    let whole = |message: &str, help: &str| TextError::new(1, asked.chars().count(), message, help);
+    let read = Line::parse(&line)
+        .map_err(|error| TextError { column: error.column.saturating_sub(lead).max(1), ..error })?;
+    let Line::Step(Step::Command { client, args, .. }) = read else {
+        return Err(whole("only commands have answers", "write it as in `GET k answers (nil)`"));
+    };
+    let words = args.iter().map(|arg| String::from_utf8_lossy(arg).into_owned()).collect();
+    let output = vec![ExpectedLine::parse(row.number, answer)];
+    Ok(ConditionKind::Answer { client: (lead == 0).then_some(client), words, output })
+}
