@@ -13,12 +13,12 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_sim::World;
 use hashslot_sim::condition::Condition;
 use hashslot_sim::session::{Branch, Session};
-use hashslot_sim::step::{ClientName, Line, Step};
+use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::Refusal;
-use crate::format::{ConditionKind, Goal, GoalCondition, StepUse};
-use crate::judge::{Evidence, StepOutcome};
+use crate::format::{ConditionKind, Goal, GoalCondition, Measure, StepUse};
+use crate::judge::{Counters, Evidence, StepOutcome, moved_keys, released, replicas_in};
 
 /// The interval at which conditions are polled.
 const POLL_INTERVAL: SimDuration = SimDuration::from_millis(100);
@@ -34,6 +34,18 @@ pub enum Check {
     Met,
     /// The state ended after this long, before the required duration.
     Broken(SimDuration),
+    /// A count is not met, and has this value.
+    Counted(u64),
+    /// A count that never falls has passed its bound, and has this value.
+    Exceeded(u64),
+}
+
+impl Check {
+    /// Whether the condition has failed, so that the learner must go back or begin again.
+    #[doc(hidden)]
+    pub fn is_lost(self) -> bool {
+        matches!(self, Check::Broken(_) | Check::Exceeded(_))
+    }
 }
 
 /// A run in which the learner tries to reach a goal.
@@ -42,6 +54,8 @@ pub(crate) struct Attempt<'a> {
     goal: &'a Goal,
     /// The branch on which the lesson arrived at the goal. Every attempt forks from its end.
     before: &'a Branch,
+    /// The nodes that were replicas then.
+    replicas: Vec<Port>,
 }
 
 impl<'a> Attempt<'a> {
@@ -49,7 +63,9 @@ impl<'a> Attempt<'a> {
     /// `before`.
     pub fn of(session: &'a Session, goal: &'a Goal, before: usize) -> Option<Attempt<'a>> {
         let branches = session.branches();
-        let attempt = Attempt { session, goal, before: branches.get(before)? };
+        let start = branches.get(before)?;
+        let attempt =
+            Attempt { session, goal, before: start, replicas: replicas_in(start.world()) };
         if session.current() == before {
             return session.is_at_end().then_some(attempt);
         }
@@ -74,6 +90,50 @@ impl<'a> Attempt<'a> {
     /// Returns the steps up to the displayed time, each with its output.
     fn steps(&self) -> Vec<StepOutcome> {
         StepOutcome::since(self.session, self.begins())
+    }
+
+    fn evidence<'e>(&'e self, steps: &'e [StepOutcome]) -> Evidence<'e> {
+        // Comparing all keys is slow, so it is done only for a goal that asks.
+        let mut conditions = self.goal.wanted.iter().chain(self.goal.notes.iter().map(|n| &n.0));
+        let counts_keys = conditions.any(|wanted| {
+            matches!(&wanted.what, ConditionKind::Count(it) if it.measure == Measure::MovedKeys)
+        });
+        let counters = Counters {
+            replicas: &self.replicas,
+            moves: steps.iter().map(|done| done.cost(self.goal)).sum(),
+            moved_keys: match counts_keys {
+                true => moved_keys(self.before.world(), self.session.world()),
+                false => 0,
+            },
+        };
+        Evidence { counters, ..Evidence::new(self.session, steps) }
+    }
+
+    /// Calls `look` with the evidence at the displayed time.
+    pub fn with_evidence<T>(&self, look: impl FnOnce(&Evidence) -> T) -> T {
+        look(&self.evidence(&self.steps()))
+    }
+
+    /// The index of the first of the goal's notes that applies. There is none before the first
+    /// step.
+    pub fn note(&self) -> Option<usize> {
+        if self.goal.notes.is_empty() {
+            return None;
+        }
+        self.with_evidence(|evidence| {
+            let mut notes = self.goal.notes.iter();
+            notes.position(|(when, _)| !evidence.steps.is_empty() && evidence.holds(when))
+        })
+    }
+
+    /// Whether each reply that the goal asks for is the output of a step.
+    pub fn prints_replies(&self) -> bool {
+        released::are_printed(&self.goal.wanted, &Vec::from_iter(&self.steps()))
+    }
+
+    /// Whether the releases up to `62058529` would have accepted this successful attempt too.
+    pub fn is_accepted_by_released_rules(&self) -> bool {
+        released::has_reached(self.goal, &self.steps())
     }
 
     /// The cost of the steps up to the displayed time.
@@ -108,8 +168,9 @@ impl<'a> Attempt<'a> {
             self.goal.use_of(&step) == StepUse::Free
         };
         let mut conditions = self.goal.wanted.iter().zip(checks);
+        let is_open = |check: &Check| matches!(check, Check::Open | Check::Counted(_));
         self.session.is_at_end()
-            && conditions.any(|(wanted, check)| *check == Check::Open && !is_free(wanted))
+            && conditions.any(|(wanted, check)| is_open(check) && !is_free(wanted))
             && self.spent() >= self.goal.budget.most
     }
 
@@ -127,11 +188,11 @@ impl<'a> Attempt<'a> {
     /// together at some instant from `since` on.
     pub fn missing(&self, since: Time) -> Vec<&'a GoalCondition> {
         let steps = self.steps();
-        let evidence = Evidence::new(self.session, &steps);
+        let evidence = self.evidence(&steps);
         let states = self.states_hold_at(since).err().unwrap_or_default();
-        let is_missing = |wanted: &&GoalCondition| match wanted.what {
-            ConditionKind::State { .. } => states.contains(wanted),
-            _ => !evidence.holds(*wanted),
+        let is_missing = |wanted: &&GoalCondition| match polled_for(wanted) {
+            Some(_) => states.contains(wanted),
+            None => !evidence.holds(*wanted),
         };
         self.goal.wanted.iter().filter(is_missing).collect()
     }
@@ -139,12 +200,18 @@ impl<'a> Attempt<'a> {
     /// Returns the status of each condition at the displayed time.
     pub fn checks(&self) -> Vec<Check> {
         let steps = self.steps();
-        let evidence = Evidence::new(self.session, &steps);
+        let evidence = self.evidence(&steps);
         let check = |wanted: &GoalCondition| match &wanted.what {
             ConditionKind::State { condition, held } if *held > SimDuration::ZERO => {
                 self.check_held(condition, *held)
             }
             _ if evidence.holds(wanted) => Check::Met,
+            ConditionKind::Count(wanted) => match evidence.measure(wanted.measure) {
+                count if wanted.measure.only_grows() && count > *wanted.range.end() => {
+                    Check::Exceeded(count)
+                }
+                count => Check::Counted(count),
+            },
             _ => Check::Open,
         };
         self.goal.wanted.iter().map(check).collect()
@@ -181,7 +248,7 @@ impl<'a> Attempt<'a> {
         check
     }
 
-    /// Returns the first instant from `since` on at which all state conditions hold, or else those
+    /// Returns the first instant from `since` on at which all polled conditions hold, or else those
     /// that are unmet at the end of the run.
     pub fn states_hold_at(&self, since: Time) -> Result<Time, Vec<&'a GoalCondition>> {
         let mut states: Vec<StateTracker> =
@@ -189,15 +256,19 @@ impl<'a> Attempt<'a> {
         let Some(longest) = states.iter().map(|state| state.held).max() else { return Ok(since) };
         let start = self.before.ends_at();
         let passed = since.since(start).micros().saturating_sub(longest.micros());
+        let counters = Counters { replicas: &self.replicas, ..Counters::default() };
+        let evidence = Evidence { counters, ..Evidence::new(self.session, []) };
+
         let (mut untrue, mut at) = (Vec::new(), since);
         self.session.sample_history(
             start + SimDuration::from_micros(passed),
             POLL_INTERVAL,
             |world| {
                 at = world.now();
+                let evidence = evidence.at(world);
                 let states = states.iter_mut();
                 untrue = states
-                    .filter_map(|state| (!state.holds(world)).then_some(state.wanted))
+                    .filter_map(|state| (!state.holds(&evidence)).then_some(state.wanted))
                     .collect();
                 match untrue.is_empty() && world.now() >= since {
                     true => ControlFlow::Break(()),
@@ -209,30 +280,34 @@ impl<'a> Attempt<'a> {
     }
 }
 
-/// Tracks one state condition while the world is polled.
+/// The time for which `wanted` must hold, if it can come and go as time passes; otherwise `None`.
+pub(super) fn polled_for(wanted: &GoalCondition) -> Option<SimDuration> {
+    match &wanted.what {
+        ConditionKind::State { held, .. } => Some(*held),
+        ConditionKind::Count(count) if !count.measure.counts_steps() => Some(SimDuration::ZERO),
+        ConditionKind::Count(_) | ConditionKind::Answer { .. } | ConditionKind::Survives(_) => None,
+    }
+}
+
+/// Tracks one condition while the world is polled.
 struct StateTracker<'a> {
     wanted: &'a GoalCondition,
-    condition: &'a Condition,
     held: SimDuration,
     true_since: Option<Time>,
 }
 
 impl StateTracker<'_> {
     fn of(wanted: &GoalCondition) -> Option<StateTracker<'_>> {
-        match &wanted.what {
-            ConditionKind::State { condition, held } => {
-                Some(StateTracker { wanted, condition, held: *held, true_since: None })
-            }
-            ConditionKind::Answer { .. } | ConditionKind::Survives(_) => None,
-        }
+        Some(StateTracker { wanted, held: polled_for(wanted)?, true_since: None })
     }
 
     /// Whether the condition holds and has held for the required duration.
-    fn holds(&mut self, world: &World) -> bool {
-        if !world.holds(self.condition) {
+    fn holds(&mut self, evidence: &Evidence) -> bool {
+        if !evidence.holds(self.wanted) {
             self.true_since = None;
             return false;
         }
-        world.now().since(*self.true_since.get_or_insert(world.now())) >= self.held
+        let now = evidence.world.now();
+        now.since(*self.true_since.get_or_insert(now)) >= self.held
     }
 }

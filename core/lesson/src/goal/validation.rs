@@ -13,11 +13,12 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Port, Step, VERBS};
 
-use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse};
-use crate::goal::attempt::Attempt;
-use crate::judge::StepOutcome;
+use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse, WrittenMove};
+use crate::goal::attempt::{Attempt, polled_for};
+use crate::judge::{StepOutcome, shortfall};
+use crate::level::Operator;
 use crate::player::LESSON;
-use crate::{Mode, Observation, Player, RunnerRequest};
+use crate::{Mode, Observation, Player, Refusal, RunnerRequest};
 
 /// The timeout for a goal's state to come about.
 pub(super) const GOAL_TIMEOUT: SimDuration = SimDuration::from_secs(60);
@@ -51,14 +52,13 @@ fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
 /// The longest duration for which a state must hold; `None` if the goal has no state conditions.
 pub(super) fn longest(goal: &Goal) -> Option<SimDuration> {
     let held = goal.wanted.iter().filter_map(|wanted| match wanted.what {
-        ConditionKind::State { held, .. } => Some(held),
         ConditionKind::Survives(_) => Some(SimDuration::ZERO),
-        ConditionKind::Answer { .. } => None,
+        _ => polled_for(wanted),
     });
     held.max()
 }
 
-fn is_reached(session: &Session, goal: &Goal, since: Time) -> bool {
+pub(crate) fn is_reached(session: &Session, goal: &Goal, since: Time) -> bool {
     let attempt = Attempt::of(session, goal, LESSON);
     attempt.is_some_and(|attempt| attempt.missing(since).is_empty())
 }
@@ -69,26 +69,48 @@ fn flaw_of_solution(mut session: Session, goal: &Goal) -> Option<Finding> {
     let mut since = session.now();
     // The first unexpected error that a solution step prints; reported only if the goal is missed.
     let mut error = None;
-    for (index, counter) in goal.solution.iter().enumerate() {
+    for (index, written) in goal.moves.iter().enumerate() {
         if index > 0 && is_reached(&session, goal, since) {
-            return wrong(counter.line, Flaw::Needless);
+            return wrong(written.line, Flaw::Needless);
         }
+        let steps = match allowed_steps(&session, goal, written) {
+            Ok(steps) => steps,
+            Err(refusal) => return wrong(written.line, Flaw::Refused(refusal.to_string())),
+        };
+
         since = session.now();
-        let outcome = StepOutcome::run(&mut session, &counter.step);
-        if let Some(hint) = outcome.refusal {
-            return wrong(counter.line, Flaw::Refused(hint));
-        }
-        if error.is_none() && !goal.wanted.iter().any(|wanted| outcome.answers(wanted)) {
-            error = outcome.error().map(|help| (counter.line, Flaw::Refused(help)));
-        }
-        if outcome.cost(goal) > 1 {
-            return wrong(counter.line, Flaw::Redirected);
+        for step in &steps {
+            let outcome = StepOutcome::run(&mut session, step);
+            if let Some(hint) = outcome.refusal {
+                return wrong(written.line, Flaw::Refused(hint));
+            }
+            if error.is_none() && !goal.wanted.iter().any(|wanted| outcome.answers(wanted)) {
+                error = outcome.error().map(|help| (written.line, Flaw::Refused(help)));
+            }
         }
     }
+
     let attempt = Attempt::of(&session, goal, LESSON)?;
-    let missing = attempt.missing(since).first().map(|wanted| wanted.line)?;
-    let (line, flaw) = error.unwrap_or((missing, Flaw::Missed));
+    let missing = *attempt.missing(since).first()?;
+    let (line, flaw) = error.unwrap_or_else(|| {
+        let details = attempt.with_evidence(|evidence| shortfall::explain(missing, evidence));
+        (missing.line, Flaw::Unmet(details))
+    });
     wrong(line, flaw)
+}
+
+/// The steps of a solution's line. Those of a gesture are known only now, so the parser could not
+/// check them against the tools.
+fn allowed_steps(
+    session: &Session,
+    goal: &Goal,
+    written: &WrittenMove,
+) -> Result<Vec<Step>, Refusal> {
+    let steps = Operator::of(session.world()).steps_of(&written.what)?;
+    for step in &steps {
+        goal.check_allowed(&Line::Step(step.clone()), 0)?;
+    }
+    Ok(steps)
 }
 
 impl Player {
@@ -126,7 +148,9 @@ struct Search<'a> {
 impl Search<'_> {
     /// Tries all step sequences from the end of `session`, shortest first.
     fn run(mut self, session: &Session) -> Option<Flaw> {
-        let most = self.goal.par().saturating_sub(1);
+        // The author knows of the shortcuts, so only a way that beats them too is news.
+        let shortcuts = self.goal.ways.shortcuts.iter().map(|way| self.goal.price_of(&way.moves));
+        let most = shortcuts.fold(self.goal.par(), u32::min).saturating_sub(1);
         let cheaper = (1..=most).find_map(|count| self.extend(session, count, &mut Vec::new()));
         let is_cut_short = self.tries >= self.tries_max;
         cheaper.map(Flaw::Cheaper).or(is_cut_short.then_some(Flaw::Unproven(self.tries)))
@@ -175,7 +199,12 @@ impl Search<'_> {
 
     fn try_out(&mut self, mut run: Session, since: Time, done: &[String]) -> Option<Vec<String>> {
         self.tries += 1;
-        reaches_goal(&mut run, self.goal, since).then(|| done.to_vec())
+        // One followed redirect can meet two conditions. That saves a step, but is the same idea.
+        let prints_replies = |run: &Session| {
+            let attempt = Attempt::of(run, self.goal, LESSON);
+            attempt.is_some_and(|attempt| attempt.prints_replies())
+        };
+        (reaches_goal(&mut run, self.goal, since) && prints_replies(&run)).then(|| done.to_vec())
     }
 }
 

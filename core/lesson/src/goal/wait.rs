@@ -9,7 +9,7 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_sim::session::Session;
 use hashslot_sim::step::Step;
 
-use crate::format::{Goal, StepUse, Tool};
+use crate::format::{Goal, Move, StepUse, Tool};
 use crate::goal::attempt::Attempt;
 use crate::goal::validation::{GOAL_TIMEOUT, longest};
 use crate::player::LESSON;
@@ -89,15 +89,19 @@ fn when_states_hold(session: &Session, goal: &Goal) -> Option<Time> {
 /// step in `used`. The counterpart is the n-th use of the same command or verb, or else the step at
 /// the same index. If `used` is empty, returns the solution's leading waits.
 fn solution_waits<'a>(goal: &'a Goal, used: &[Step]) -> impl Iterator<Item = &'a Step> + use<'a> {
-    let steps = goal.solution.iter().map(|written| &written.step);
-    let tools = steps.clone().enumerate().filter(|(_, step)| goal.use_of(step) == StepUse::Tool);
+    let moves = goal.moves.iter().map(|written| &written.what);
+    let tools = moves.clone().enumerate().filter(|(_, what)| match what {
+        Move::Step(step) => goal.use_of(step) == StepUse::Tool,
+        _ => true,
+    });
     let corresponding = used.last().and_then(|last| {
         let is_same = |step: &Step| Tool::of(step) == Tool::of(last);
         let uses = used.iter().filter(|step| is_same(step)).count();
-        let same = tools.clone().filter(|(_, step)| is_same(step)).take(uses).last();
-        same.or_else(|| tools.take(used.len()).last())
+        let same = tools.clone().filter(|(_, what)| matches!(what, Move::Step(it) if is_same(it)));
+        same.take(uses).last().or_else(|| tools.take(used.len()).last())
     });
-    steps
-        .skip(corresponding.map_or(0, |(index, _)| index + 1))
-        .take_while(|step| matches!(step, Step::Run(_) | Step::RunUntil { .. }))
+    moves.skip(corresponding.map_or(0, |(index, _)| index + 1)).map_while(|what| match what {
+        Move::Step(step) if step.only_waits() => Some(step),
+        _ => None,
+    })
 }

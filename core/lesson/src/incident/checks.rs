@@ -15,7 +15,7 @@ use super::run::{Run, free_name, prompt_of};
 use super::start::Start;
 use super::written::Missing;
 use crate::format::{Incident, RequirementKind};
-use crate::judge::{Evidence, StepOutcome};
+use crate::judge::{Evidence, StepOutcome, checklist};
 use crate::transcript;
 
 /// The time for which a repair must last.
@@ -67,6 +67,8 @@ pub enum Failure {
     StillWaiting,
     LossNotSurvived,
     Disagreement,
+    /// A state or a count does not hold.
+    Untrue,
     /// The check passes now, but fails after [`LASTS`].
     Relapse(Box<Failure>),
     /// Acknowledged data is missing; the message lists it.
@@ -87,6 +89,7 @@ impl Failure {
             ),
             Failure::LossNotSurvived => message!("Such a loss would stop it, or lose data."),
             Failure::Disagreement => message!("They do not agree yet."),
+            Failure::Untrue => message!("This is not true yet."),
             Failure::Relapse(later) => message!(
                 "It works now, but not {span} later: {failure}",
                 span = Arg::verbatim(LASTS),
@@ -142,6 +145,7 @@ pub fn title(kind: &RequirementKind) -> Message {
             losses = losses.message(),
         ),
         RequirementKind::Settled => message!("All running nodes agree"),
+        RequirementKind::Holds(wanted) => checklist::Wording::of(wanted).sentence(),
     }
 }
 
@@ -179,6 +183,7 @@ pub fn round(mut session: Session, mut run: Run) -> Vec<Outcome> {
         _ if Evidence::new(&before, []).holds(kind) => Ok(()),
         RequirementKind::Survives(_) => Err(Failure::LossNotSurvived),
         RequirementKind::Settled => Err(Failure::Disagreement),
+        RequirementKind::Holds(_) => Err(Failure::Untrue),
     };
     incident.wanted.iter().map(|wanted| &wanted.kind).map(result).collect()
 }

@@ -65,7 +65,9 @@ impl Run {
         }
         let prompts = incident.wanted.iter().filter_map(|wanted| match &wanted.kind {
             RequirementKind::Answer { step, .. } => prompt_of(step),
-            RequirementKind::Survives(_) | RequirementKind::Settled => None,
+            RequirementKind::Survives(_) | RequirementKind::Settled | RequirementKind::Holds(_) => {
+                None
+            }
         });
         let mut run = Run {
             incident: Arc::new(incident.clone()),

@@ -1,7 +1,8 @@
 //! Computes the numbers that a condition can compare.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
+use bytes::Bytes;
 use hashslot_node::Node;
 use hashslot_sim::step::{Domain, Port};
 use hashslot_sim::{Session, World};
@@ -22,7 +23,7 @@ pub struct Counters<'a> {
 
 impl Evidence<'_> {
     pub fn measure(&self, measure: Measure) -> u64 {
-        let world = self.session.world();
+        let world = self.world;
         let strangers = view::strangers(world);
         let masters = || {
             running(world)
@@ -83,6 +84,26 @@ impl Evidence<'_> {
             Measure::Redirects => self.steps.iter().map(|step| u64::from(step.redirects())).sum(),
         }
     }
+}
+
+/// Counts the keys that are on a different master in `after` than in `before`.
+pub fn moved_keys(before: &World, after: &World) -> u64 {
+    let holders = |world: &World| -> BTreeMap<Bytes, Port> {
+        let masters = world.servers().filter(|(.., server)| server.node.is_master());
+        let keys = masters.flat_map(|(_, port, server)| {
+            server.node.keyspace().names().map(move |key| (key.clone(), port))
+        });
+        keys.collect()
+    };
+    let before = holders(before);
+    let has_moved = |(key, port): &(Bytes, Port)| before.get(key).is_some_and(|old| old != port);
+    holders(after).into_iter().filter(has_moved).count() as u64
+}
+
+/// The nodes that are replicas, running or not.
+pub fn replicas_in(world: &World) -> Vec<Port> {
+    let replicas = world.servers().filter(|(.., server)| !server.node.is_master());
+    replicas.map(|(_, port, _)| port).collect()
 }
 
 fn count(items: impl Iterator) -> u64 {

@@ -1,6 +1,8 @@
 //! The outcome of a step, read from its events.
 
-use hashslot_base::Time;
+use std::borrow::Cow;
+
+use hashslot_base::{ActorId, Time};
 use hashslot_sim::client::{ClientNote, Timing};
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::session::lines_of;
@@ -8,7 +10,11 @@ use hashslot_sim::step::{ClientKind, ClientName, Line, Port, Step};
 use hashslot_sim::{Session, World};
 use hashslot_store::Reply;
 
-use crate::format::{Goal, GoalCondition, error_in};
+use super::exchange::{Exchange, Exchanges};
+use super::slip::{ManagerEffect, had_no_effect};
+use crate::format::{
+    ConditionKind, Goal, GoalCondition, Ids, StepUse, begins_with, error_in, is_answer, sender_of,
+};
 use crate::transcript::{self, Output};
 
 /// An executed step, and what came of it.
@@ -28,6 +34,11 @@ pub struct StepOutcome {
     pub reply: Option<Reply>,
     /// The node that gave that reply.
     pub answered_by: Option<Port>,
+    /// The step with `<id PORT>` for each node's id, as a condition writes it.
+    pub(crate) with_id_args: Step,
+    /// The replies to the step's command, if it sends one.
+    exchanges: Option<Exchanges>,
+    manager: ManagerEffect,
 }
 
 impl StepOutcome {
@@ -37,6 +48,7 @@ impl StepOutcome {
         world: &World,
         events: impl IntoIterator<Item = &'a Event>,
     ) -> StepOutcome {
+        let executed = world.with_ids(step).unwrap_or(Cow::Borrowed(step));
         let mut outcome = StepOutcome {
             step: step.clone(),
             at,
@@ -45,6 +57,9 @@ impl StepOutcome {
             redirects_followed: 0,
             reply: None,
             answered_by: None,
+            with_id_args: step.with_id_args(world),
+            exchanges: executed.sent_command().map(|args| Exchanges::of(args.into_owned())),
+            manager: ManagerEffect::default(),
         };
         events.into_iter().for_each(|event| outcome.observe(world, event));
         outcome
@@ -74,6 +89,15 @@ impl StepOutcome {
 
     fn observe(&mut self, world: &World, event: &Event) {
         self.printed.extend(lines_of(world, event));
+        if let EventKind::Client(note) = &event.kind
+            && self.is_sent_by(world, event.id.owner)
+        {
+            match &mut self.exchanges {
+                Some(exchanges) => exchanges.observe(world, note, event.at),
+                None => self.manager.observe(note),
+            }
+        }
+
         match &event.kind {
             EventKind::Refused(reason) => self.refusal = Some(reason.to_string()),
             EventKind::Client(note) => match &**note {
@@ -97,29 +121,70 @@ impl StepOutcome {
         error_in(&self.step, &self.printed, self.refusal.as_deref())
     }
 
-    /// Whether this step satisfies a reply condition. A condition that names a node's prompt also
-    /// accepts that node's reply to `redis-cli -c`.
-    pub(crate) fn answers(&self, wanted: &GoalCondition) -> bool {
-        let as_plain = match (&self.step, self.answered_by) {
-            (Step::Command { client: ClientName::Cli, args, ids }, Some(port)) => {
-                let (args, ids) = (args.clone(), ids.clone());
-                Some(Step::Command { client: ClientName::Node(port), args, ids })
+    /// Whether `actor` is the client of this step. Others send their commands at the same time.
+    fn is_sent_by(&self, world: &World, actor: ActorId) -> bool {
+        match &self.step {
+            Step::Command { client, .. } => {
+                world.client(client).is_some_and(|(own, _)| own == actor)
             }
-            _ => None,
-        };
-        let mut forms = [&self.step].into_iter().chain(&as_plain);
-        forms.any(|step| wanted.is_answered_by(step, &self.printed))
+            Step::RedisCli(_) => world.redis_clis().any(|(process, _)| process == actor),
+            _ => false,
+        }
     }
 
-    /// The MOVED and ASK replies to the step, whether or not they were followed.
+    /// The replies that the step's command has got, one for each node that it went to.
+    pub(crate) fn exchanges(&self) -> &[Exchange] {
+        self.exchanges.as_ref().map_or(&[], |exchanges| &exchanges.all)
+    }
+
+    /// Whether a node has given this step the reply that `wanted` asks for. It does not matter how
+    /// the command got there, unless the condition names a client such as `app>`.
+    pub(crate) fn answers(&self, wanted: &GoalCondition) -> bool {
+        let ConditionKind::Answer { client, words, output } = &wanted.what else { return false };
+        let sends = |step: &Step| step.sent_command().is_some_and(|args| begins_with(&args, words));
+        if !sends(&self.step) && !sends(&self.with_id_args) {
+            return false;
+        }
+
+        let sender = sender_of(&self.step);
+        let is_from_right_place = |exchange: &&Exchange| match client {
+            None => true,
+            Some(ClientName::Node(node)) => exchange.node == Some(*node),
+            Some(ClientName::Cli) => !matches!(sender, Some(ClientName::Named(_))),
+            Some(ClientName::Named(_)) => sender == *client,
+        };
+        let mut exchanges = self.exchanges().iter().filter(is_from_right_place);
+
+        // Only the output has pushed messages, and the effect of a filter such as `| grep`.
+        exchanges.any(|exchange| is_answer(output, &exchange.lines, &mut Ids::default()))
+            || self.prints_answer(wanted)
+    }
+
+    /// The MOVED and ASK replies to the step, whether or not they were followed. Those that a
+    /// client with a slot map has handled do not count.
     pub(crate) fn redirects(&self) -> u32 {
+        let exchanges = self.exchanges();
+        if matches!(self.step, Step::RedisCli(_)) {
+            return exchanges.iter().filter(|exchange| exchange.is_redirect()).count() as u32;
+        }
+
         let Some(Reply::Error(error)) = &self.reply else { return self.redirects_followed };
         let is_redirect = matches!(error.split(' ').next(), Some("MOVED" | "ASK"));
         self.redirects_followed + u32::from(is_redirect)
     }
 
-    /// The step's cost in `goal`. A rejected step costs nothing.
+    /// Whether the step was rejected, or has changed nothing.
+    pub(crate) fn is_slip(&self) -> bool {
+        match (self.step.sent_command(), self.exchanges().last()) {
+            _ if self.refusal.is_some() => true,
+            (Some(command), Some(last)) => had_no_effect(&command, last),
+            _ => self.manager.is_none(),
+        }
+    }
+
+    /// The step's cost in `goal`. A slip costs nothing, unless its reply is what the goal asks for.
     pub(crate) fn cost(&self, goal: &Goal) -> u32 {
-        if self.refusal.is_some() { 0 } else { goal.price(&self.step, self.redirects_followed) }
+        let is_wanted = || goal.wanted.iter().any(|wanted| self.answers(wanted));
+        u32::from(goal.use_of(&self.step) == StepUse::Tool && (!self.is_slip() || is_wanted()))
     }
 }

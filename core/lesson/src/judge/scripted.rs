@@ -4,7 +4,7 @@ use hashslot_base::{TextError, Time};
 use hashslot_sim::Session;
 use hashslot_sim::step::{Port, Step};
 
-use super::{Counters, Evidence, StepOutcome};
+use super::{Counters, Evidence, StepOutcome, replicas_in};
 use crate::format::blocks::SourceLine;
 use crate::format::{Measure, TaskCondition, task_condition};
 
@@ -31,8 +31,7 @@ pub struct ScriptedRun {
 impl ScriptedRun {
     /// Begins at the present of `session`.
     pub fn new(session: Session) -> ScriptedRun {
-        let replicas = session.world().servers().filter(|(.., server)| !server.node.is_master());
-        let first_replicas = replicas.map(|(_, port, _)| port).collect();
+        let first_replicas = replicas_in(session.world());
         ScriptedRun { session, steps: Vec::new(), first_replicas }
     }
 

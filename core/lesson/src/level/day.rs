@@ -9,7 +9,7 @@ use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
 use super::REST_MIN;
-use super::operator::Operator;
+use super::roles::Roles;
 use crate::format::{Challenge, HiddenStep, Mismatch, Order};
 use crate::judge::StepOutcome;
 
@@ -60,7 +60,7 @@ fn run_step(
     (challenge, chosen): (&Challenge, &[usize]),
     hidden: &HiddenStep,
 ) -> Option<StepOutcome> {
-    let operator = Operator(session.world());
+    let operator = Roles(session.world());
     let step = challenge.step_of(hidden, chosen, |role, slot| operator.name_of(role, slot));
     Some(StepOutcome::run(session, &step.ok()??))
 }

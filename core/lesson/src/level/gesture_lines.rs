@@ -1,6 +1,6 @@
-//! The script lines of gestures. Levels fill them in from the world; the page's other menus fill
-//! them in from what is displayed. A `seed` is the address through which redis-cli finds the
-//! cluster.
+//! The script lines of gestures, which the [`Operator`](super::Operator) fills in. The forms of the
+//! page show some of them while the user types. A `seed` is the address through which redis-cli
+//! finds the cluster.
 
 use std::fmt::Display;
 use std::net::{Ipv4Addr, SocketAddrV4};
@@ -33,7 +33,7 @@ pub fn join(seed: SocketAddrV4, new: SocketAddrV4, master: Option<u16>) -> Strin
 }
 
 /// Makes the `reshard` line begin at the slot `first`, and not at the lowest one of its source.
-pub fn from_slot(reshard: &str, first: Slot) -> String {
+pub(super) fn from_slot(reshard: &str, first: Slot) -> String {
     format!("{reshard} --sim-first-slot {first}")
 }
 
@@ -51,32 +51,32 @@ pub fn reshard<N: Display>(
 }
 
 /// Gives every master the same number of slots.
-pub fn rebalance(seed: SocketAddrV4) -> String {
+pub(super) fn rebalance(seed: SocketAddrV4) -> String {
     manage(&format!("rebalance {seed} --cluster-use-empty-masters"))
 }
 
 /// Gives all slots of `node` to the other owners.
-pub fn drain(seed: SocketAddrV4, node: u16) -> String {
+pub(super) fn drain(seed: SocketAddrV4, node: u16) -> String {
     manage(&format!("rebalance {seed} --cluster-weight <id {node}>=0"))
 }
 
 /// Removes a node without slots from the cluster.
-pub fn remove(seed: SocketAddrV4, node: u16) -> String {
+pub(super) fn remove(seed: SocketAddrV4, node: u16) -> String {
     manage(&format!("del-node {seed} <id {node}>"))
 }
 
 /// Migrates one key. `key` is quoted already.
-pub fn move_key(key: &str, source: u16, target: SocketAddrV4) -> String {
+pub(super) fn move_key(key: &str, source: u16, target: SocketAddrV4) -> String {
     format!("{source}> MIGRATE {} {} {key} 0 5000", target.ip(), target.port())
 }
 
 /// Assigns an open slot to its target, which must learn it first.
-pub fn hand_over(slot: Slot, source: u16, target: u16) -> Vec<String> {
+pub(super) fn hand_over(slot: Slot, source: u16, target: u16) -> Vec<String> {
     [target, source].map(|node| format!("{node}> CLUSTER SETSLOT {slot} NODE <id {target}>")).into()
 }
 
 /// Puts a node on a machine. One that runs on another is shut down, and started there.
-pub fn place(node: u16, machine: &str, runs_elsewhere: bool) -> Vec<String> {
+pub(super) fn place(node: u16, machine: &str, runs_elsewhere: bool) -> Vec<String> {
     let place = format!("$ place {node} on {machine}");
     if !runs_elsewhere {
         return vec![place];

@@ -14,6 +14,7 @@ pub mod gesture_lines;
 mod offers;
 mod operator;
 mod rest;
+mod roles;
 mod rules;
 mod score;
 mod shortfall;
@@ -25,12 +26,13 @@ use hashslot_sim::Session;
 use hashslot_sim::step::{ClientName, Port, Step};
 
 use crate::format::{Mismatch, Move};
-use crate::judge::{Counters, Evidence, StepOutcome};
+use crate::judge::{Counters, Evidence, StepOutcome, replicas_in};
 pub use challenge::{ChallengeRequest, ChallengeState};
 pub use day::DayFault;
 pub(crate) use day::{close_shop, run_day, run_hidden};
 pub(crate) use offers::Board;
 pub use offers::Offer;
+pub use operator::Operator;
 pub(crate) use rest::{REST_MIN, time_to_rest};
 pub use score::{DayBar, Score, StarState};
 
@@ -81,11 +83,10 @@ pub struct Action {
 impl Action {
     /// An action without steps, at the end of `session`.
     pub(crate) fn at(session: &Session, block: usize, kind: ActionKind) -> Action {
-        let replicas = session.world().servers().filter(|(.., server)| !server.node.is_master());
         Action {
             block,
             steps: Vec::new(),
-            replicas: replicas.map(|(_, port, _)| port).collect(),
+            replicas: replicas_in(session.world()),
             span: (session.now(), session.now()),
             rested: session.now(),
             until: session.trace().len(),
@@ -122,7 +123,7 @@ pub(crate) fn evidence<'a>(session: &'a Session, actions: &'a [Action]) -> Evide
     Evidence { counters, ..Evidence::new(session, actions.iter().flat_map(|action| &action.steps)) }
 }
 
-/// Counts the moves of `actions`. As in a goal, a followed redirect is one more, and the answers
+/// Counts the moves of `actions`. A followed redirect is one more, and the answers
 /// to redis-cli are free.
 pub(crate) fn moves_in(actions: &[Action]) -> u32 {
     let cost = |action: &Action| {

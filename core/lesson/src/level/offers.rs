@@ -1,14 +1,14 @@
 //! The moves that a task offers in a world. The page, solutions and simulated players share them.
 
 use hashslot_base::{SLOT_COUNT, Slot, quote_arg};
-use hashslot_node::{Node, Open};
+use hashslot_node::Node;
 use hashslot_sim::World;
 use hashslot_sim::step::{ClientName, Port, Step};
 use hashslot_view::is_stranger;
 use serde::{Deserialize, Serialize};
 
-use super::gesture_lines;
 use super::operator::Operator;
+use super::roles::Roles;
 use crate::format::{EVERY_NODE, Gesture, GestureTool, Move, Object, Play, Recipient, Task};
 
 /// The maximum number of keys of an open slot that are offered at once.
@@ -34,8 +34,8 @@ pub(crate) struct Board<'a> {
 }
 
 impl Board<'_> {
-    fn operator(&self) -> Operator<'_> {
-        Operator(self.world)
+    fn roles(&self) -> Roles<'_> {
+        Roles(self.world)
     }
 
     /// The gestures in the order of `tools:`, and then the buttons.
@@ -46,7 +46,11 @@ impl Board<'_> {
             node: None,
             steps: button.steps.clone(),
         });
-        self.task.tools.iter().flat_map(|tool| self.of_tool(tool)).chain(buttons).collect()
+        let gestures = self.plays().into_iter().filter_map(|(node, play)| {
+            let steps = self.steps_of_play(&play)?;
+            Some(Offer { what: Move::Gesture(play), node, steps })
+        });
+        gestures.chain(buttons).collect()
     }
 
     /// Every command that `command:` lines let the learner put together.
@@ -55,7 +59,7 @@ impl Board<'_> {
         for form in &self.task.commands {
             let prompts = match form.to {
                 Recipient::Chosen => {
-                    self.operator().live().map(|(port, _)| port.to_string()).collect()
+                    self.roles().live().map(|(port, _)| port.to_string()).collect()
                 }
                 Recipient::All => vec![EVERY_NODE.to_owned()],
                 Recipient::Cli => vec![String::new()],
@@ -78,27 +82,21 @@ impl Board<'_> {
                 Some(control.steps_with(text))
             }
             Move::Choose { .. } => None,
-            Move::Gesture(wanted) => self.offers().into_iter().find_map(|offer| {
-                let Move::Gesture(play) = &offer.what else { return None };
-                match (&wanted.object, &play.object) {
-                    _ if (play.gesture, play.node) != (wanted.gesture, wanted.node) => None,
-                    // A drag can select any number of slots.
-                    (
-                        Object::Slots { target, count },
-                        Object::Slots { target: to, count: most },
-                    ) if target == to && count <= most => {
-                        parsed(vec![self.operator().reshard(play.node?, *target, *count)?])
-                    }
-                    (&Object::Range { target, count, first }, Object::Slots { target: to, .. })
-                        if target == *to =>
-                    {
-                        let reshard = self.operator().reshard(play.node?, target, count)?;
-                        parsed(vec![gesture_lines::from_slot(&reshard, first)])
-                    }
-                    (Object::None, Object::Key(_)) => Some(offer.steps),
-                    (wanted, offered) => (wanted == offered).then_some(offer.steps),
-                }
-            }),
+            Move::Gesture(wanted) => {
+                let is_offered = self.plays().iter().any(|(_, play)| is_like(wanted, play));
+                self.steps_of_play(wanted).filter(|_| is_offered)
+            }
+        }
+    }
+
+    fn steps_of_play(&self, play: &Play) -> Option<Vec<Step>> {
+        match play.gesture {
+            Gesture::Wait => Some(vec![Step::Run(self.task.challenge.as_ref()?.pace?)]),
+            Gesture::Ask => {
+                let question = self.task.question(&self.met)?;
+                Some(vec![Step::command(ClientName::Node(play.node?), question)])
+            }
+            _ => Operator::in_level(self.world).steps_of(&Move::Gesture(play.clone())).ok(),
         }
     }
 
@@ -108,10 +106,7 @@ impl Board<'_> {
             Step::Command { client: client @ ClientName::Named(name), .. }
                 if name.as_str() == EVERY_NODE && self.world.client(client).is_none() =>
             {
-                self.operator()
-                    .live()
-                    .map(|(port, _)| sent_by(step, ClientName::Node(port)))
-                    .collect()
+                self.roles().live().map(|(port, _)| sent_by(step, ClientName::Node(port))).collect()
             }
             _ => vec![step.clone()],
         }
@@ -135,138 +130,112 @@ impl Board<'_> {
         })
     }
 
-    fn of_tool(&self, tool: &GestureTool) -> Vec<Offer> {
+    /// The gestures that make sense now, each with the node whose card offers it.
+    fn plays(&self) -> Vec<(Option<Port>, Play)> {
+        self.task.tools.iter().flat_map(|tool| self.plays_of(tool)).collect()
+    }
+
+    fn plays_of(&self, tool: &GestureTool) -> Vec<(Option<Port>, Play)> {
         let gesture = tool.gesture;
-        let offer = |card: Option<Port>, (object, lines): Choice| {
-            let node = card.filter(|_| !matches!(gesture, Gesture::PowerOff | Gesture::PowerOn));
-            let what = Move::Gesture(Play { gesture, node, object });
-            Some(Offer { what, node: card, steps: parsed(lines)? })
-        };
         if gesture.is_button() {
-            return Vec::from_iter(
-                self.of_button(gesture).and_then(|lines| offer(None, (Object::None, lines))),
-            );
+            let is_useful = gesture != Gesture::Heal || self.roles().cuts().next().is_some();
+            let play = Play { gesture, node: None, object: Object::None };
+            return Vec::from_iter(is_useful.then_some((None, play)));
         }
-        let mut offers = Vec::new();
-        for (_, port, _) in
-            self.world.servers().filter(|(_, port, _)| tool.applies_to(port.number()))
-        {
-            let choices = match self.operator().live().find(|(live, _)| *live == port) {
+
+        let is_of_machine = matches!(gesture, Gesture::PowerOff | Gesture::PowerOn);
+        let mut plays = Vec::new();
+        for port in self.roles().ports().filter(|port| tool.applies_to(port.number())) {
+            let objects = match self.roles().live().find(|(live, _)| *live == port) {
                 Some((_, node)) => self.of_running(gesture, port, node),
                 None => self.of_stopped(gesture, port),
             };
-            offers.extend(choices.into_iter().flatten().filter_map(|one| offer(Some(port), one)));
+            let node = Some(port).filter(|_| !is_of_machine);
+            plays.extend(
+                objects.into_iter().map(|object| (Some(port), Play { gesture, node, object })),
+            );
         }
-        offers
+        plays
     }
 
-    fn of_button(&self, gesture: Gesture) -> Option<Vec<String>> {
+    /// The operands with which a stopped node offers `gesture`.
+    fn of_stopped(&self, gesture: Gesture, port: Port) -> Vec<Object> {
         match gesture {
-            Gesture::AddMaster => self.operator().add(None),
-            Gesture::Balance => Some(vec![self.operator().rebalance()?]),
-            Gesture::Heal => self.operator().cuts().next().map(|_| vec!["$ heal".to_owned()]),
-            Gesture::Wait => Some(vec![format!("$ run {}", self.task.challenge.as_ref()?.pace?)]),
-            _ => None,
-        }
-    }
-
-    fn of_stopped(&self, gesture: Gesture, port: Port) -> Option<Vec<Choice>> {
-        match gesture {
-            Gesture::Start => one(format!("$ restart {port}")),
-            Gesture::PowerOn => self.on_machine("restore", port),
-            _ => None,
+            Gesture::Start => vec![Object::None],
+            Gesture::PowerOn => self.machine_of(port),
+            _ => Vec::new(),
         }
     }
 
-    fn on_machine(&self, verb: &str, port: Port) -> Option<Vec<Choice>> {
-        let name = self.world.placement().machine_of(port)?.as_str();
-        Some(vec![(Object::Machine(name.to_owned()), vec![format!("$ {verb} machine {name}")])])
+    fn machine_of(&self, port: Port) -> Vec<Object> {
+        let machine = self.world.placement().machine_of(port);
+        Vec::from_iter(machine.map(|name| Object::Machine(name.as_str().to_owned())))
     }
 
-    fn of_running(&self, gesture: Gesture, port: Port, node: &Node) -> Option<Vec<Choice>> {
-        let operator = self.operator();
-        let (has_slots, is_member) = (!node.own_slots().is_empty(), !is_stranger(node));
-        let is_cut = || operator.cuts().any(|from| from == port.number());
-        let other_masters = || operator.masters().filter(|&other| other != port);
+    /// The operands with which a running node offers `gesture`.
+    fn of_running(&self, gesture: Gesture, port: Port, node: &Node) -> Vec<Object> {
+        let roles = self.roles();
+        let owned = node.own_slots().len();
+        let is_spare_member = owned == 0 && !is_stranger(node);
+        let other_masters = || roles.masters().filter(|&other| other != port);
+        let plain_if = |is_offered: bool| Vec::from_iter(is_offered.then_some(Object::None));
+
         match gesture {
-            Gesture::Stop => one(format!("$ kill {port}")),
-            Gesture::PowerOff => self.on_machine("crash", port),
-            Gesture::AddReplica if node.is_master() && is_member => {
-                Some(vec![(Object::None, operator.add(Some(port))?)])
+            Gesture::Stop | Gesture::Ask => plain_if(true),
+            Gesture::AddReplica => plain_if(node.is_master() && !is_stranger(node)),
+            Gesture::CutLink | Gesture::CutOff => {
+                plain_if(roles.cuts().all(|from| from != port.number()))
             }
-            Gesture::CutLink if !is_cut() => {
-                one(format!("$ cut {} <-> {port}", operator.master_of(node)?))
-            }
-            Gesture::CutOff if !is_cut() => one(operator.cut_off(port)),
-            Gesture::FailOver if !node.is_master() => one(format!("{port}> CLUSTER FAILOVER")),
-            Gesture::Ask => {
-                one(Step::command(ClientName::Node(port), self.task.question(&self.met)?)
-                    .to_string())
-            }
-            Gesture::MoveSlots if has_slots => {
-                let sizes = sizes(node.own_slots().len());
-                let pairs =
-                    other_masters().flat_map(|to| sizes.iter().map(move |&size| (to, size)));
-                let choice = |(target, count)| {
-                    Some((
-                        Object::Slots { target, count },
-                        vec![operator.reshard(port, target, count)?],
-                    ))
+            Gesture::FailOver => plain_if(!node.is_master()),
+            Gesture::Drain => plain_if((1..SLOT_COUNT).contains(&owned)),
+            Gesture::Remove => plain_if(is_spare_member),
+            Gesture::PowerOff => self.machine_of(port),
+            Gesture::MoveSlots if owned > 0 => {
+                let to = |target| {
+                    sizes(owned).into_iter().map(move |count| Object::Slots { target, count })
                 };
-                pairs.map(choice).collect()
+                other_masters().flat_map(to).collect()
             }
-            Gesture::Drain if has_slots && node.own_slots().len() < SLOT_COUNT => {
-                one(operator.drain(port)?)
-            }
-            Gesture::Remove if !has_slots && is_member => one(operator.remove(port)?),
-            Gesture::Replicate if !has_slots && is_member => {
-                let new = other_masters().filter(|&other| Some(other) != operator.master_of(node));
-                let line = |master| format!("{port}> CLUSTER REPLICATE <id {master}>");
-                Some(new.map(|master| (Object::Master(master), vec![line(master)])).collect())
+            Gesture::Replicate if is_spare_member => {
+                let new = other_masters().filter(|&other| Some(other) != roles.master_of(node));
+                new.map(Object::Master).collect()
             }
             Gesture::MoveKey | Gesture::HandOver => self.of_open_slot(gesture, port, node),
             Gesture::Place => {
                 let own = self.world.placement().machine_of(port);
-                let others = operator.machines().into_iter().filter(|&name| Some(name) != own);
-                let choice =
-                    |name: &str| (Object::Machine(name.into()), operator.place(port, name));
-                Some(others.map(|name| choice(name.as_str())).collect())
+                let others = roles.machines().into_iter().filter(|&name| Some(name) != own);
+                others.map(|name| Object::Machine(name.as_str().to_owned())).collect()
             }
-            _ => None,
+            _ => Vec::new(),
         }
     }
 
     /// Only a challenge lets the learner hand a slot over before its keys.
-    fn of_open_slot(&self, gesture: Gesture, port: Port, node: &Node) -> Option<Vec<Choice>> {
-        let (slot, target): (Slot, Port) =
-            node.open_slots().find_map(|(slot, open)| match open {
-                Open::MigratingTo(id) => Some((slot, self.operator().port_of(id)?)),
-                Open::ImportingFrom(_) => None,
-            })?;
+    fn of_open_slot(&self, gesture: Gesture, port: Port, node: &Node) -> Vec<Object> {
+        let Some((slot, _)) = Operator::in_level(self.world).migration_of(port) else {
+            return Vec::new();
+        };
         let keys = node.keyspace().keys_in_slot(slot, u64::MAX);
         if gesture == Gesture::HandOver {
-            let lines = gesture_lines::hand_over(slot, port.number(), target.number());
             let is_offered = keys.is_empty() || self.task.challenge.is_some();
-            return is_offered.then(|| vec![(Object::None, lines)]);
+            return Vec::from_iter(is_offered.then_some(Object::None));
         }
-        let to = self.operator().address(target)?;
-        let migrate = |key: String| {
-            let line = gesture_lines::move_key(&key, port.number(), to);
-            (Object::Key(key), vec![line])
-        };
-        Some(keys.iter().rev().take(KEYS_MAX).map(|key| migrate(quote_arg(key))).collect())
+        keys.iter().rev().take(KEYS_MAX).map(|key| Object::Key(quote_arg(key))).collect()
     }
 }
 
-/// The operand of a gesture on one node, with its script lines.
-type Choice = (Object, Vec<String>);
-
-fn one(line: String) -> Option<Vec<Choice>> {
-    Some(vec![(Object::None, vec![line])])
-}
-
-fn parsed(lines: Vec<String>) -> Option<Vec<Step>> {
-    lines.iter().map(|line| Step::parse(line).ok()).collect()
+/// Whether the `offered` gesture allows the `wanted` one. A drag can select any slots, and a
+/// solution may leave the key to move open.
+fn is_like(wanted: &Play, offered: &Play) -> bool {
+    let has_like_object = match (&wanted.object, &offered.object) {
+        (Object::Slots { target, count }, Object::Slots { target: to, count: most }) => {
+            target == to && count <= most
+        }
+        (Object::Range { target, .. }, Object::Slots { target: to, .. }) => target == to,
+        (Object::None, Object::Key(_)) => true,
+        (wanted, offered) => wanted == offered,
+    };
+    (wanted.gesture, wanted.node) == (offered.gesture, offered.node) && has_like_object
 }
 
 /// The numbers of slots that a master offers: a quarter of those it owns, a third, a half and all.

@@ -1,139 +1,260 @@
-//! The nodes of a world by their roles, and the command lines that administer them.
+//! The one builder of gestures: it turns a move into the steps that an operator would take.
+//!
+//! A click, a drag, a typed gesture and a line of a solution all name a [`Move`]. Whether an
+//! exercise offers it is decided elsewhere.
 
-use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 
-use hashslot_base::{NodeId, Slot};
-use hashslot_node::Node;
-use hashslot_sim::actor::Process;
-use hashslot_sim::step::{Name, Port, Step};
+use hashslot_base::{Slot, quote_arg};
+use hashslot_node::Open;
+use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Level, Trace, World};
-use hashslot_view::is_stranger;
+use hashslot_view::{RoleOnStage, is_stranger};
 
-use super::gesture_lines;
-use crate::format::SlotRole;
+use super::gesture_lines::{self, SHUTDOWN_WAIT};
+use super::roles::Roles;
+use crate::format::{Gesture, Move, Object, Play};
+use crate::incident::{Contact, KnownNode};
+use crate::{Refusal, refusal};
+
+/// Builds the steps of moves in one world.
+#[derive(Clone, Copy)]
+pub struct Operator<'a> {
+    world: &'a World,
+    setting: Setting<'a>,
+    /// The port for a new node, if it is not the next free one.
+    new_node: Option<Port>,
+}
 
 #[derive(Clone, Copy)]
-pub(super) struct Operator<'a>(pub &'a World);
+enum Setting<'a> {
+    Free,
+    /// A level has a fixed set of machines, so a new node must run on one of them.
+    Level,
+    /// The steps may depend only on what the learner has found out about these nodes.
+    Incident(&'a [KnownNode]),
+}
 
 impl<'a> Operator<'a> {
-    /// The nodes that have a process, even a paused one.
-    pub fn live(self) -> impl Iterator<Item = (Port, &'a Node)> {
-        let live =
-            self.0.servers().filter(|(.., server)| !matches!(server.process, Process::Ended));
-        live.map(|(_, port, server)| (port, &server.node))
+    /// An operator who sees the whole cluster.
+    pub fn of(world: &'a World) -> Operator<'a> {
+        Operator { world, setting: Setting::Free, new_node: None }
     }
 
-    pub fn masters(self) -> impl Iterator<Item = Port> {
-        self.live().filter(|(_, node)| node.is_master() && !is_stranger(node)).map(|(port, _)| port)
+    pub(crate) fn in_level(world: &'a World) -> Operator<'a> {
+        Operator { setting: Setting::Level, ..Operator::of(world) }
     }
 
-    pub fn port_of(self, id: NodeId) -> Option<Port> {
-        self.0.servers().find(|(.., server)| server.node.known_as() == id).map(|(_, port, _)| port)
+    pub(crate) fn in_incident(world: &'a World, known: &'a [KnownNode]) -> Operator<'a> {
+        Operator { setting: Setting::Incident(known), ..Operator::of(world) }
     }
 
-    pub fn master_of(self, node: &Node) -> Option<Port> {
-        self.port_of(node.master()?)
+    /// Chooses the port of a node that a gesture adds; `None` for the next free one.
+    #[must_use]
+    pub fn with_new_node(self, new_node: Option<Port>) -> Operator<'a> {
+        Operator { new_node, ..self }
     }
 
-    /// The name of the live node, or of the machine, that has `role` for `slot`.
-    pub fn name_of(self, role: SlotRole, slot: Slot) -> Option<String> {
-        let owner = hashslot_view::owner_in(&hashslot_view::stage(self.0).ring, slot);
-        let master = Port::new(owner?)?;
-        let found = match role {
-            SlotRole::Machine => {
-                return Some(self.0.placement().machine_of(master)?.as_str().into());
-            }
-            SlotRole::Master => self.live().find(|(port, _)| *port == master),
-            SlotRole::Replica => self.live().find(|(_, node)| self.master_of(node) == Some(master)),
+    /// Returns the steps of a move.
+    ///
+    /// # Errors
+    ///
+    /// If the move belongs to a level's task, or makes no sense in this cluster.
+    pub fn steps_of(self, what: &Move) -> Result<Vec<Step>, Refusal> {
+        let name = what.to_string();
+        let play = match what {
+            Move::Step(step) | Move::Broadcast(step) => return Ok(vec![step.clone()]),
+            Move::Gesture(play) if !matches!(play.gesture, Gesture::Ask | Gesture::Wait) => play,
+            _ => return Err(refusal!("only a level has `{name}`: type a command or a verb", name)),
         };
-        found.map(|(port, _)| port.to_string())
+        if self.is_in_incident() && reads_hidden_state(play.gesture) {
+            return Err(refusal!(
+                "during an incident, type the commands of `{name}` yourself",
+                name
+            ));
+        }
+
+        let lines = self.lines_of(play).ok_or_else(|| {
+            refusal!("`{name}` does not fit this cluster now: check its nodes", name)
+        })?;
+        lines.iter().map(|line| Ok(Step::parse(line)?)).collect()
     }
 
-    /// The sender of each path that is cut.
-    pub fn cuts(self) -> impl Iterator<Item = u16> {
-        let faults = hashslot_view::stage(self.0).faults.into_iter();
-        faults.filter(|fault| fault.is_cut).map(|cut| cut.from)
+    fn lines_of(self, play: &Play) -> Option<Vec<String>> {
+        use Gesture::*;
+        let line = match (play.gesture, play.node, &play.object) {
+            (AddMaster, ..) => return self.add(None),
+            (AddReplica, Some(master), _) => return self.add(Some(master)),
+            (Place, Some(node), Object::Machine(name)) => return Some(self.place(node, name)),
+            (FailOver, Some(node), _) => return Some(self.fail_over(node)),
+            (HandOver, Some(source), _) => {
+                let (slot, target) = self.migration_of(source)?;
+                return Some(gesture_lines::hand_over(slot, source.number(), target.number()));
+            }
+
+            (Stop, Some(node), _) => format!("$ kill {node}"),
+            (Start, Some(node), _) => format!("$ restart {node}"),
+            (PowerOff, _, Object::Machine(name)) => format!("$ crash machine {name}"),
+            (PowerOn, _, Object::Machine(name)) => format!("$ restore machine {name}"),
+
+            (Heal, ..) => "$ heal".to_owned(),
+            (CutOff, Some(node), _) => self.cut_off(node),
+            (CutLink, Some(node), _) => {
+                format!("$ cut {} <-> {node}", self.roles().master_of(self.world.node(node)?)?)
+            }
+
+            (Replicate, Some(node), &Object::Master(master)) => self.replicate(node, master)?,
+            (Remove, Some(node), _) => gesture_lines::remove(self.seed(Some(node))?, node.number()),
+
+            (Balance, ..) => gesture_lines::rebalance(self.seed(None)?),
+            (Drain, Some(node), _) => gesture_lines::drain(self.seed(Some(node))?, node.number()),
+            (MoveKey, Some(source), key) => self.move_key(source, key)?,
+            (MoveSlots, Some(source), &Object::Slots { target, count }) => {
+                gesture_lines::reshard(self.seed(None)?, source, target, count)
+            }
+            (MoveSlots, Some(source), &Object::Range { target, count, first }) => {
+                let reshard = gesture_lines::reshard(self.seed(None)?, source, target, count);
+                gesture_lines::from_slot(&reshard, first)
+            }
+            _ => return None,
+        };
+        Some(vec![line])
     }
 
-    /// The machines, including those whose nodes have moved away.
-    pub fn machines(self) -> BTreeSet<&'a Name> {
-        let placement = self.0.placement();
-        self.ports()
-            .filter_map(|port| placement.machine_of(port))
-            .chain(placement.vacant())
-            .collect()
+    fn roles(self) -> Roles<'a> {
+        Roles(self.world)
     }
 
-    fn ports(self) -> impl Iterator<Item = Port> {
-        self.0.servers().map(|(_, port, _)| port)
-    }
-
-    pub fn address(self, node: Port) -> Option<SocketAddrV4> {
-        self.0.addr_of(node).map(|addr| SocketAddrV4::new(addr.ip, addr.port))
+    fn is_in_incident(self) -> bool {
+        matches!(self.setting, Setting::Incident(_))
     }
 
     /// The address of a member other than `except`, through which redis-cli finds the cluster.
     fn seed(self, except: Option<Port>) -> Option<SocketAddrV4> {
+        let roles = self.roles();
+        if let Setting::Incident(known) = self.setting {
+            let others = known.iter().filter(|node| Port::new(node.port) != except);
+            return roles.address(Port::new(others.min_by_key(|node| doubt(node))?.port)?);
+        }
+
         let members =
-            self.live().filter(|&(port, node)| Some(port) != except && !is_stranger(node));
-        self.address(members.min_by_key(|(_, node)| node.own_slots().is_empty())?.0)
+            roles.live().filter(|&(port, node)| Some(port) != except && !is_stranger(node));
+        let best = members
+            .min_by_key(|&(port, node)| (!roles.is_running(port), node.own_slots().is_empty()));
+        roles.address(best?.0)
     }
 
-    /// Starts a node, and lets it join as a replica of `master`, or without slots. If there are
-    /// machines, it runs beside its master, or on the first.
-    pub fn add(self, master: Option<Port>) -> Option<Vec<String>> {
-        let node = Port::new(self.ports().max()?.number() + 1)?;
-        let addresses = self.ports().filter_map(|port| self.address(port));
+    /// Starts a node, and lets it join as a replica of `master`, or without slots.
+    fn add(self, master: Option<Port>) -> Option<Vec<String>> {
+        let roles = self.roles();
+        let next = roles.ports().max().map_or(self.world.setup().first_port, |it| it.number() + 1);
+        let node = self.new_node.or(Port::new(next))?;
+        let addresses = roles.ports().filter_map(|port| roles.address(port));
         let (start, address) = gesture_lines::start(node.number(), addresses);
         let mut lines = vec![start];
-        let beside = master.and_then(|master| self.0.placement().machine_of(master));
-        let machine = beside.or(self.machines().pop_first());
-        lines.extend(machine.map(|machine| format!("$ place {node} on {}", machine.as_str())));
-        lines.push(gesture_lines::join(self.seed(None)?, address, master.map(Port::number)));
+
+        if matches!(self.setting, Setting::Level) {
+            let beside = master.and_then(|master| self.world.placement().machine_of(master));
+            let machine = beside.or(roles.machines().pop_first());
+            lines.extend(machine.map(|machine| format!("$ place {node} on {}", machine.as_str())));
+        }
+
+        // Before there is a cluster, the node stays alone.
+        let has_cluster = roles.live().any(|(_, node)| !node.own_slots().is_empty());
+        let seed = match master {
+            Some(master) if self.is_in_incident() => roles.address(master),
+            None if !has_cluster && matches!(self.setting, Setting::Free) => return Some(lines),
+            _ => self.seed(None),
+        };
+        lines.push(gesture_lines::join(seed?, address, master.map(Port::number)));
         Some(lines)
     }
 
-    pub fn reshard(self, source: Port, target: Port, count: u32) -> Option<String> {
-        Some(gesture_lines::reshard(self.seed(None)?, source, target, count))
+    /// In an incident, a known replica is asked again, so that the cards show the new roles.
+    fn fail_over(self, node: Port) -> Vec<String> {
+        let known = if let Setting::Incident(known) = self.setting { known } else { &[] };
+        let role = known.iter().find(|it| it.port == node.number()).and_then(|it| it.role.as_ref());
+        let is_replica = role.is_some_and(|role| matches!(role.value, RoleOnStage::Replica { .. }));
+        let check = is_replica.then(|| format!("{node}> CLUSTER NODES"));
+        [format!("{node}> CLUSTER FAILOVER")].into_iter().chain(check).collect()
     }
 
-    pub fn rebalance(self) -> Option<String> {
-        self.seed(None).map(gesture_lines::rebalance)
+    /// Makes `node` a replica of `master`, in whatever way its state needs.
+    fn replicate(self, node: Port, master: Port) -> Option<String> {
+        let (own, address) = (self.world.node(node)?, self.roles().address(master)?);
+        Some(if own.is_standalone() {
+            format!("{node}> REPLICAOF {} {}", address.ip(), address.port())
+        } else if is_stranger(own) && !self.is_in_incident() {
+            gesture_lines::join(address, self.roles().address(node)?, Some(master.number()))
+        } else {
+            format!("{node}> CLUSTER REPLICATE <id {master}>")
+        })
     }
 
-    pub fn drain(self, node: Port) -> Option<String> {
-        Some(gesture_lines::drain(self.seed(Some(node))?, node.number()))
-    }
-
-    pub fn remove(self, node: Port) -> Option<String> {
-        Some(gesture_lines::remove(self.seed(Some(node))?, node.number()))
-    }
-
-    pub fn cut_off(self, node: Port) -> String {
-        let others = self.ports().filter(|&port| port != node).map(|port| port.to_string());
+    fn cut_off(self, node: Port) -> String {
+        let others = self.roles().ports().filter(|&port| port != node).map(|it| it.to_string());
         format!("$ partition {node} | {}", others.collect::<Vec<_>>().join(" "))
     }
 
-    /// Puts a running node on a machine. One that is on another is shut down, and started there.
-    pub fn place(self, node: Port, machine: &str) -> Vec<String> {
-        let is_placed = self.0.placement().machine_of(node).is_some();
-        let mut lines = gesture_lines::place(node.number(), machine, is_placed);
+    /// The slot that `source` is giving away, and its target.
+    pub(super) fn migration_of(self, source: Port) -> Option<(Slot, Port)> {
+        self.world.node(source)?.open_slots().find_map(|(slot, open)| match open {
+            Open::MigratingTo(id) => Some((slot, self.roles().port_of(id)?)),
+            Open::ImportingFrom(_) => None,
+        })
+    }
 
-        if is_placed && self.shuts_down_slowly(node) {
+    /// Migrates the named key, or else any key of the open slot.
+    fn move_key(self, source: Port, key: &Object) -> Option<String> {
+        let (slot, target) = self.migration_of(source)?;
+        let key = match key {
+            Object::Key(key) => key.clone(),
+            _ => {
+                quote_arg(self.world.node(source)?.keyspace().keys_in_slot(slot, u64::MAX).last()?)
+            }
+        };
+        Some(gesture_lines::move_key(&key, source.number(), self.roles().address(target)?))
+    }
+
+    /// Puts a node on a machine. One that runs on another is shut down, and started there.
+    fn place(self, node: Port, machine: &str) -> Vec<String> {
+        let has_process = self.roles().live().any(|(port, _)| port == node);
+        let must_restart = has_process && self.world.placement().machine_of(node).is_some();
+        let mut lines = gesture_lines::place(node.number(), machine, must_restart);
+
+        if must_restart && self.shuts_down_slowly(node) {
             lines[0] = format!("$ kill {node}");
         }
         lines
     }
 
-    /// Whether a master would still wait for a replica when the gesture's time after SIGTERM is up.
+    /// Whether `node` would still have a process when the gesture's time after SIGTERM is up. A
+    /// master waits for a replica that is behind, and a paused process handles no signal.
     fn shuts_down_slowly(self, node: Port) -> bool {
-        if self.live().all(|(_, other)| self.master_of(other) != Some(node)) {
+        let roles = self.roles();
+        let has_replica = roles.live().any(|(_, other)| roles.master_of(other) == Some(node));
+        if !has_replica && roles.is_running(node) {
             return false;
         }
-        let (mut copy, mut trace) = (self.0.clone(), Trace::new(Level::Off));
+
+        let (mut copy, mut trace) = (self.world.clone(), Trace::new(Level::Off));
         copy.apply(&Step::Terminate(node), &mut trace);
-        copy.run_for(gesture_lines::SHUTDOWN_WAIT, &mut trace);
-        Operator(&copy).live().any(|(port, _)| port == node)
+        copy.run_for(SHUTDOWN_WAIT, &mut trace);
+        Roles(&copy).live().any(|(port, _)| port == node)
     }
+}
+
+/// Whether the steps of a gesture, or its failure, would tell something about a node's state.
+fn reads_hidden_state(gesture: Gesture) -> bool {
+    matches!(gesture, Gesture::MoveKey | Gesture::HandOver | Gesture::CutLink | Gesture::Place)
+}
+
+/// Ranks a node of an incident by how likely it is not to answer, as far as the learner knows.
+fn doubt(node: &KnownNode) -> (u8, usize) {
+    let contact = match node.contact.as_ref().map(|contact| &contact.value) {
+        Some(Contact::Answers | Contact::Error(_)) => 0,
+        None => 1,
+        Some(_) => 2,
+    };
+    (contact, node.surprises.len())
 }

@@ -8,7 +8,7 @@ use hashslot_sim::step::{MachineStep, Step};
 use hashslot_store::Flags;
 
 use super::gesture_lines::SHUTDOWN_WAIT;
-use super::operator::Operator;
+use super::roles::Roles;
 use super::{Action, ActionKind, Board};
 use crate::format::{Gesture, is_free_step};
 use crate::{Refusal, refusal};
@@ -51,7 +51,7 @@ impl Board<'_> {
                 Err(refusal!("in a level, time passes after each of your actions"))
             }
             Step::Machine(MachineStep::Place { machine, .. })
-                if !Operator(self.world).machines().contains(machine) =>
+                if !Roles(self.world).machines().contains(machine) =>
             {
                 Err(refusal!(
                     "there is no machine {name}: use one that you see",

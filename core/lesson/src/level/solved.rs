@@ -54,7 +54,7 @@ fn exchanges(task: &Task, action: &Action, line: usize) -> Vec<Exchange> {
     };
     let played = action.steps.iter().map(|done| {
         let reply = task.wanted.iter().find_map(|wanted| match wanted {
-            TaskCondition::Goal(wanted) if done.answers(wanted) => {
+            TaskCondition::Goal(wanted) if done.prints_answer(wanted) => {
                 let ConditionKind::Answer { output, .. } = &wanted.what else { return None };
                 // Expect the error as printed, since the condition may give only its code. The
                 // leading wildcard allows for redirect notes.

@@ -2,6 +2,7 @@
 
 use hashslot_message::{Message, message};
 
+use super::activity::{Activity, LessonPlay};
 use super::{LESSON, Player};
 use crate::format::Block;
 use crate::{Observation, Refusal, refusal};
@@ -44,13 +45,14 @@ impl Player {
         if !self.session.switch(branch) {
             return Err(no_such_run(branch));
         }
-        self.shows_result &= branch == before;
+        self.change_lesson(|play| play.shows_result &= branch == before);
         Ok(())
     }
 
     /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
     pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
-        self.shows_result &= branch != self.session.current();
+        let is_current = branch == self.session.current();
+        self.change_lesson(|play| play.shows_result &= !is_current);
         match branch {
             LESSON => Err(refusal!("the lesson's own run stays")),
             other if self.session.drop_branch(other) => Ok(()),
@@ -60,14 +62,16 @@ impl Player {
 
     /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
-        self.shows_result = false;
+        self.change_lesson(|play| play.shows_result = false);
         self.session.switch(LESSON);
         self.seek_present();
     }
 
     pub(super) fn fork_at_mark(&mut self, option: usize) -> Observation {
         let name = self.name_branch(self.counter_label(option));
-        let Some(mark) = &self.mark else { return Observation::Impossible };
+        let Activity::Lesson(LessonPlay { mark: Some(mark), .. }) = &self.activity else {
+            return Observation::Impossible;
+        };
         self.session.fork_at(mark, name);
         Observation::Seen
     }

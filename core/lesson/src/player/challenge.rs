@@ -3,6 +3,7 @@
 use hashslot_sim::Session;
 
 use super::Player;
+use super::activity::LevelPlay;
 use crate::format::{Challenge, Move, Task, WrittenMove};
 use crate::level::{
     Action, ActionKind, ChallengeRequest, ChallengeState, DayBar, Score, StarState, close_shop,
@@ -29,22 +30,23 @@ impl Player {
         let (block, _, challenge) = self.lesson().challenge()?;
         let actions = self.actions_in(block);
         let result = actions.last()?.score.clone();
+        let LevelPlay { tries, snapshots, .. } = self.level()?;
         let shown = actions.partition_point(|action| action.span.0 <= self.session.now());
         let evidence = evidence(&self.session, &actions[..shown]);
         let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, None));
         let last = result.as_ref().filter(|_| self.session.is_at_end());
         Some(ChallengeState {
             block,
-            chosen: self.tries.chosen.clone(),
+            chosen: tries.chosen.clone(),
             plan: plan_of(actions),
-            previous: self.tries.previous.clone(),
+            previous: tries.previous.clone(),
             moves: moves_in(actions),
             stars: last.map_or_else(|| live.collect(), |score| score.checks.clone()),
             result,
-            first_chart: self.tries.first_chart.clone(),
-            best: self.tries.best,
-            tries: self.tries.count,
-            can_undo: !self.snapshots.is_empty() && !self.counts_questions(),
+            first_chart: tries.first_chart.clone(),
+            best: tries.best,
+            tries: tries.count,
+            can_undo: !snapshots.is_empty() && !self.counts_questions(),
         })
     }
 
@@ -63,7 +65,7 @@ impl Player {
                 }
                 while (self.score().is_some() || !keeps_plan) && self.take_back().is_ok() {}
                 if request != Retry {
-                    self.tries.chosen.fill(0);
+                    self.level_mut().tries.chosen.fill(0);
                 }
                 self.runner.enter(block);
             }
@@ -71,7 +73,7 @@ impl Player {
                 self.check_playing(block)?;
                 let known = challenge.choices.get(choice).and_then(|one| one.options.get(option));
                 known.ok_or_else(|| refusal!("this challenge has no such option"))?;
-                self.tries.chosen[choice] = option;
+                self.level_mut().tries.chosen[choice] = option;
             }
             Finish => {
                 self.check_playing(block)?;
@@ -111,8 +113,8 @@ impl Player {
         }
     }
 
-    fn score(&self) -> Option<&Score> {
-        self.actions.last()?.score.as_ref()
+    pub(super) fn score(&self) -> Option<&Score> {
+        self.actions().last()?.score.as_ref()
     }
 
     /// Fails unless a try at the challenge `block` is under way.
@@ -132,55 +134,54 @@ impl Player {
             session.ok_or_else(|| refusal!("the cluster of this challenge does not form"))?;
         let failures = run_hidden(&mut self.session, (challenge, &[]), &challenge.setup);
         self.session.run_for(STEP_GAP);
-        self.actions
-            .push(Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) });
-        self.snapshots.clear();
+        let begin = Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) };
+        self.level_mut().actions.push(begin);
+        self.level_mut().snapshots.clear();
         if self.mode == Mode::Learn {
             // A front end would look these records up in the new trace.
             self.done.clear();
         }
-        self.tries.chosen = vec![0; challenge.choices.len()];
+        self.level_mut().tries.chosen = vec![0; challenge.choices.len()];
         self.check_conditions(block);
         Ok(())
     }
 
-    /// Runs the events that are due after the last action, and ends an operated day that is over.
-    pub(super) fn after_move(&mut self, block: usize, task: &Task, challenge: &Challenge) {
+    /// Runs the events that are due after the last action.
+    pub(super) fn after_move(&mut self, block: usize, challenge: &Challenge) {
         let actions = self.actions_in(block);
         let (before, moves) = (moves_in(&actions[..actions.len() - 1]), moves_in(actions));
         let due = challenge.after.iter().filter(|(number, _)| before < *number && *number <= moves);
         let failures = run_hidden(&mut self.session, (challenge, &[]), due.map(|(_, step)| step));
         self.extend_action().failures.extend(failures);
-        let is_reached = self.check_conditions(block);
-        if challenge.pace.is_some() && (is_reached || moves >= challenge.limit) {
-            self.finish(block, task, challenge);
-        }
     }
 
     /// Plays the day as part of the last action, and scores it. One star finishes the block.
-    fn finish(&mut self, block: usize, task: &Task, challenge: &Challenge) {
+    pub(super) fn finish(&mut self, block: usize, task: &Task, challenge: &Challenge) {
         let began = match challenge.pace {
             Some(_) => self.actions_in(block)[0].rested,
             None => self.session.now(),
         };
         let planned = self.session.clone();
-        let skipped = self.tries.trial_without.as_deref().unwrap_or_default();
-        let (failures, faults) =
-            run_day(&mut self.session, (challenge, &self.tries.chosen), skipped);
+        let Tries { chosen, trial_without, .. } = &self.level_mut().tries;
+        let (chosen, trial_without) = (chosen.clone(), trial_without.clone());
+        let skipped = trial_without.as_deref().unwrap_or_default();
+        let (failures, faults) = run_day(&mut self.session, (challenge, &chosen), skipped);
         close_shop(&mut self.session);
         self.check_conditions(block);
         let actions = self.actions_in(block);
         let (plan, end) = (evidence(&planned, actions), evidence(&self.session, actions));
         let mut score = Score { faults, ..Score::of(challenge, (&plan, &end), began) };
-        if self.tries.trial_without.is_none() {
+        if trial_without.is_none() {
             score.explain(task, &challenge.stars, (&plan, &end));
         }
-        self.tries.previous = plan_of(actions);
-        if self.tries.count == 0 {
-            self.tries.first_chart.clone_from(&score.chart);
+        let previous = plan_of(actions);
+        let tries = &mut self.level_mut().tries;
+        tries.previous = previous;
+        if tries.count == 0 {
+            tries.first_chart.clone_from(&score.chart);
         }
-        self.tries.best = self.tries.best.max(score.stars);
-        self.tries.count += 1;
+        tries.best = tries.best.max(score.stars);
+        tries.count += 1;
         self.note_best();
         if score.stars > 0 {
             self.runner.enter(block + 1);
@@ -192,15 +193,17 @@ impl Player {
 
     /// Lets the last action end at the present.
     fn extend_action(&mut self) -> &mut Action {
-        let action = self.actions.last_mut().expect("the challenge has begun");
-        (action.rested, action.until) = (self.session.now(), self.session.trace().len());
+        let end = (self.session.now(), self.session.trace().len());
+        let action = self.level_mut().actions.last_mut().expect("the challenge has begun");
+        (action.rested, action.until) = end;
         action
     }
 
     /// Makes the best try so far the verdict on the challenge.
     pub(super) fn note_best(&mut self) {
-        if let Some((block, ..)) = self.lesson().challenge().filter(|_| self.tries.count > 0) {
-            let best = u32::from(self.tries.best);
+        let tries = self.level().map(|level| &level.tries).filter(|tries| tries.count > 0);
+        if let Some(((block, ..), tries)) = self.lesson().challenge().zip(tries) {
+            let best = u32::from(tries.best);
             let spent = (best > 0).then(|| (Challenge::STARS as u32).saturating_sub(best));
             self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent });
         }

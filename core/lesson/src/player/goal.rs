@@ -7,6 +7,7 @@ use hashslot_sim::step::Line;
 use super::{LESSON, Player, SOLUTION};
 use crate::format::{Block, Goal};
 use crate::goal::attempt::Attempt;
+use crate::level::Operator;
 use crate::{Observation, Refusal, RunnerRequest, refusal, transcript};
 
 impl Player {
@@ -21,7 +22,7 @@ impl Player {
 
     /// The learner's attempt at the current goal.
     pub(super) fn attempt(&self) -> Option<Attempt<'_>> {
-        let goal = self.goal().filter(|_| !self.shows_result && !self.is_shown_solution())?;
+        let goal = self.goal().filter(|_| !self.shows_result() && !self.is_shown_solution())?;
         Attempt::of(&self.session, goal, LESSON)
     }
 
@@ -54,10 +55,13 @@ impl Player {
 
     /// Plays the goal's solution on a new branch.
     pub(super) fn show_solution(&mut self) {
-        let solution = self.goal().map(|goal| goal.solution.clone());
+        let solution = self.goal().map(|goal| goal.moves.clone());
         self.session.fork(SOLUTION);
-        for counter in solution.into_iter().flatten() {
-            transcript::perform(&mut self.session, &Line::Step(counter.step));
+        for written in solution.into_iter().flatten() {
+            let steps = Operator::of(self.session.world()).steps_of(&written.what);
+            for step in steps.unwrap_or_default() {
+                transcript::perform(&mut self.session, &Line::Step(step));
+            }
         }
     }
 
@@ -67,9 +71,15 @@ impl Player {
         let Some(attempt) = self.attempt().filter(|_| self.is_at_attempt()) else { return };
         let spent = attempt.spent();
         let is_within = self.goal().is_some_and(|goal| spent <= goal.budget.most);
-        if is_within && attempt.missing(since).is_empty() {
-            self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
+        if !is_within || !attempt.missing(since).is_empty() {
+            return;
         }
+
+        let block = attempt.is_accepted_by_released_rules().then_some(self.block());
+        self.change_lesson(|play| {
+            play.reached_by_released_rules = block.or(play.reached_by_released_rules);
+        });
+        self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
     }
 
     /// Continues the lesson after a goal's verdict. A branch that reached the goal stays the
@@ -87,7 +97,7 @@ impl Player {
         self.play_to_pause();
         if has_reached {
             self.session.switch(branch);
-            self.shows_result = true;
+            self.change_lesson(|play| play.shows_result = true);
         }
         Ok(())
     }
@@ -96,7 +106,7 @@ impl Player {
     /// can be shown without returning to the lesson's main run.
     pub(super) fn is_reading_about_result(&self) -> bool {
         let block = self.lesson().blocks.get(self.block());
-        self.shows_result
+        self.shows_result()
             && block.is_none_or(|block| block.is_text() || matches!(block, Block::Quiz(_)))
     }
 }

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use super::Player;
+use super::activity::Activity;
 use crate::format::Lesson;
 use crate::incident::{Attempt, IncidentRequest, IncidentState, name_the_cause};
 use crate::{Observation, Refusal, RunnerRequest, refusal};
@@ -20,22 +21,23 @@ impl Player {
         lesson.incident().ok_or_else(|| refusal!("this lesson is not an incident"))?;
         let variant = lesson.incident_with_seed(seed.into()).map_err(|_| broken())?;
         let mut player = Player::try_new(variant.into()).ok_or_else(broken)?;
-        let attempt = player.incident.as_mut().ok_or_else(broken)?;
+        let Activity::Incident(attempt) = &mut player.activity else { return Err(broken()) };
         (attempt.original, attempt.seed) = (lesson, seed);
         Ok(player)
     }
 
     /// If the lesson is an incident, runs its `fault:` steps and advances to the `incident` block.
     pub(super) fn begin_incident(&mut self) {
-        self.incident = Attempt::begin(&mut self.session, self.runner.lesson());
-        while self.incident.is_some() && matches!(self.next(), RunnerRequest::Show { .. }) {
+        let Some(attempt) = Attempt::begin(&mut self.session, self.runner.lesson()) else { return };
+        self.activity = Activity::Incident(Box::new(attempt));
+        while matches!(self.next(), RunnerRequest::Show { .. }) {
             self.runner.answer(Observation::Seen).expect("prose waits only to be seen");
         }
     }
 
     /// Returns the state of the incident that the learner may see, if the lesson is one.
     pub fn incident(&self) -> Option<IncidentState> {
-        Some(self.incident.as_ref()?.state(self.session.world(), self.lesson()))
+        Some(self.incident_attempt()?.state(self.session.world(), self.lesson()))
     }
 
     /// Handles a request about the incident.
@@ -46,8 +48,9 @@ impl Player {
     pub fn handle_incident(&mut self, request: IncidentRequest) -> Result<(), Refusal> {
         // A learner who improves a repair has read the cause already.
         let is_explained = self.next() == RunnerRequest::Done;
-        let attempt =
-            self.incident.as_mut().ok_or_else(|| refusal!("this lesson is not an incident"))?;
+        let Activity::Incident(attempt) = &mut self.activity else {
+            return Err(refusal!("this lesson is not an incident"));
+        };
         match (request, attempt.is_open()) {
             (IncidentRequest::Start { seed }, _) => {
                 *self = Player::start_incident(Arc::clone(&attempt.original), seed)?;
@@ -92,12 +95,12 @@ impl Player {
 
     #[doc(hidden)]
     pub fn incident_attempt(&self) -> Option<&Attempt> {
-        self.incident.as_ref()
+        if let Activity::Incident(attempt) = &self.activity { Some(attempt) } else { None }
     }
 
     /// The incident attempt in progress; `None` once the explanation has been revealed.
     #[doc(hidden)]
     pub fn open_incident(&self) -> Option<&Attempt> {
-        self.incident.as_ref().filter(|attempt| attempt.is_open())
+        self.incident_attempt().filter(|attempt| attempt.is_open())
     }
 }

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use bytes::Bytes;
 use hashslot_message::Message;
+use hashslot_sim::Session;
 use hashslot_sim::step::{Port, Step};
-use hashslot_sim::{Session, World};
 
 use super::Player;
 use crate::format::{Gesture, Measure, Move, Task};
-use crate::judge::StepOutcome;
+use crate::judge::{StepOutcome, moved_keys};
 use crate::level::{Action, ActionKind, evidence, moves_in, time_to_rest};
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
 
@@ -32,12 +31,12 @@ impl Player {
 
     #[doc(hidden)]
     pub fn actions(&self) -> &[Action] {
-        &self.actions
+        self.level().map_or(&[], |level| &level.actions)
     }
 
     /// The actions in `block`, which is the last to have any.
     pub(super) fn actions_in(&self, block: usize) -> &[Action] {
-        &self.actions[self.actions.partition_point(|action| action.block < block)..]
+        &self.actions()[self.actions().partition_point(|action| action.block < block)..]
     }
 
     /// The value that `measure` has in the current task.
@@ -48,7 +47,7 @@ impl Player {
 
     /// The index in `Task::notes` of the feedback to show for the last action, if any.
     pub fn task_note(&self) -> Option<usize> {
-        self.actions.last().filter(|action| action.block == self.block())?.note
+        self.actions().last().filter(|action| action.block == self.block())?.note
     }
 
     /// Runs the steps of one action, lets its time pass, and finishes the task if its
@@ -63,7 +62,7 @@ impl Player {
         let board = self.board()?;
         let task = lesson.task(block).expect("a board has a task");
         let steps: Vec<Step> = steps.iter().flat_map(|step| board.expanded(step)).collect();
-        steps.iter().try_for_each(|step| board.check_allowed(step, &self.actions))?;
+        steps.iter().try_for_each(|step| board.check_allowed(step, self.actions()))?;
         let kind = board.kind_of(&steps);
         let moves = match board.move_of(&steps) {
             _ if kind == ActionKind::Look => Vec::new(),
@@ -74,7 +73,7 @@ impl Player {
         if kind == ActionKind::Move && moves_in(self.actions_in(block)) >= limit {
             return Err(refusal!("you have no moves left: undo one, or open the shop"));
         }
-        if self.actions.len() >= ACTIONS_MAX {
+        if self.actions().len() >= ACTIONS_MAX {
             return Err(refusal!("these are too many actions: undo some, or start again"));
         }
         self.seek_present();
@@ -83,21 +82,23 @@ impl Player {
         let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
         self.commit(action, session);
         match &task.challenge {
-            Some(challenge) => self.after_move(block, task, challenge),
-            None => self.evaluate(task, block),
+            Some(challenge) => self.after_move(block, challenge),
+            None => self.choose_note(task, block),
         }
+        self.end_task_if_due(block);
         Ok(printed)
     }
 
     /// Records an action that has led to `session`, so that it can be undone.
     pub(super) fn commit(&mut self, action: Action, session: Session) {
-        self.snapshots.push(Snapshot {
+        let snapshot = Snapshot {
             session: std::mem::replace(&mut self.session, session),
             runner: self.runner.clone(),
             done: self.done.clone(),
             verdicts: self.verdicts.clone(),
-        });
-        self.actions.push(action);
+        };
+        self.level_mut().snapshots.push(snapshot);
+        self.level_mut().actions.push(action);
     }
 
     /// Stores in the last action which conditions of the task `block` hold, and tells if all do.
@@ -105,21 +106,41 @@ impl Player {
         let evidence = evidence(&self.session, self.actions_in(block));
         let wanted = self.lesson().task(block).into_iter().flat_map(|task| &task.wanted);
         let met = wanted.map(|wanted| evidence.holds(wanted)).collect();
-        let last = self.actions.last_mut().expect("a task is evaluated after an action");
+        let last =
+            self.level_mut().actions.last_mut().expect("a task is evaluated after an action");
         last.met = met;
         !last.met.contains(&false)
     }
 
-    fn evaluate(&mut self, task: &Task, block: usize) {
+    fn choose_note(&mut self, task: &Task, block: usize) {
         let evidence = evidence(&self.session, self.actions_in(block));
         let note = task.notes.iter().position(|(when, _)| evidence.holds(when));
-        if self.check_conditions(block) {
-            let spent = self.actions_in(block).len() as u32;
-            self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent: Some(spent) });
-            self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a task");
+        let last = self.level_mut().actions.last_mut();
+        last.expect("a task is evaluated after an action").note = note;
+    }
+
+    /// Finishes the task `block` if its conditions hold, or an operated day that is over.
+    pub(super) fn end_task_if_due(&mut self, block: usize) {
+        let lesson = self.lesson().clone();
+        let Some(task) = lesson.task(block) else { return };
+        let is_held = std::mem::take(&mut self.level_mut().holds_task);
+        let is_met = self.check_conditions(block) && !is_held;
+
+        let actions = self.actions_in(block);
+        match &task.challenge {
+            Some(challenge) => {
+                if challenge.pace.is_some() && (is_met || moves_in(actions) >= challenge.limit) {
+                    self.finish(block, task, challenge);
+                }
+            }
+            None if is_met => {
+                let spent = actions.len() as u32;
+                let verdict = RunnerRequest::GoalVerdict { block, spent: Some(spent) };
+                self.verdicts.insert(block, verdict);
+                self.runner.answer(Observation::Reached(spent)).expect("the lesson is at a task");
+            }
+            None => {}
         }
-        let last = self.actions.last_mut().expect("a task is evaluated after an action");
-        last.note = note;
     }
 
     /// Takes the last action of a level back.
@@ -141,9 +162,12 @@ impl Player {
         })
     }
 
-    pub(super) fn take_back(&mut self) -> Result<(), Refusal> {
-        let before = self.snapshots.pop().ok_or_else(|| refusal!("there is nothing to undo"))?;
-        self.actions.pop();
+    /// Like [`Player::undo`], also where a learner may not.
+    #[doc(hidden)]
+    pub fn take_back(&mut self) -> Result<(), Refusal> {
+        let before = self.level().is_some().then(|| self.level_mut().snapshots.pop()).flatten();
+        let before = before.ok_or_else(|| refusal!("there is nothing to undo"))?;
+        self.level_mut().actions.pop();
         (self.session, self.runner) = (before.session, before.runner);
         (self.done, self.verdicts) = (before.done, before.verdicts);
         self.note_best();
@@ -153,7 +177,7 @@ impl Player {
     /// Takes back all actions in the current task.
     pub fn restart_task(&mut self) {
         let block = self.block();
-        while self.actions.last().is_some_and(|action| action.block == block)
+        while self.actions().last().is_some_and(|action| action.block == block)
             && self.take_back().is_ok()
         {}
     }
@@ -190,18 +214,4 @@ fn perform(
     });
     let (rested, until) = (session.now(), session.trace().len());
     Ok(Action { steps: played, span, rested, until, moved_keys, ..start })
-}
-
-/// Counts the keys that are on a different master in `after` than in `before`.
-fn moved_keys(before: &World, after: &World) -> u64 {
-    let holders = |world: &World| -> BTreeMap<Bytes, Port> {
-        let masters = world.servers().filter(|(.., server)| server.node.is_master());
-        let keys = masters.flat_map(|(_, port, server)| {
-            server.node.keyspace().names().map(move |key| (key.clone(), port))
-        });
-        keys.collect()
-    };
-    let before = holders(before);
-    let has_moved = |(key, port): &(Bytes, Port)| before.get(key).is_some_and(|old| old != port);
-    holders(after).into_iter().filter(has_moved).count() as u64
 }

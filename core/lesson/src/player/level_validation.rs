@@ -1,23 +1,15 @@
 //! Validates a level's tasks and its challenge by playing their solutions.
 
 use hashslot_base::SimDuration;
-use hashslot_sim::step::Port;
 
 use super::Player;
-use crate::format::{Challenge, Finding, Flaw, Gesture, Move, Task, TaskFlaw, WrittenMove};
+use crate::format::{Challenge, Finding, Flaw, Move, Task, TaskCondition, TaskFlaw, WrittenMove};
+use crate::judge::shortfall;
 use crate::level::{Score, evidence};
 use crate::{Observation, Refusal};
 
 /// The time for which a test waits to see that a task does not finish by itself.
 const IDLE_WAIT: SimDuration = SimDuration::from_secs(30);
-
-/// A task whose text names a node, but which the same gesture on another node finishes too.
-pub(crate) struct LooseTask {
-    pub line: usize,
-    pub gesture: Gesture,
-    pub named: Port,
-    pub other: Port,
-}
 
 impl Player {
     /// Validates the current task, and goes on to the next block in any case.
@@ -30,7 +22,7 @@ impl Player {
         };
         let unreachable = |line| Finding::Task { line, flaw: TaskFlaw::Unreachable };
         found.extend(task.unreachable_condition().map(unreachable));
-        self.snapshots.clear();
+        self.level_mut().snapshots.clear();
         self.runner.enter(block);
         self.runner.answer(Observation::Tried(found)).expect("the lesson stands at a task");
     }
@@ -43,43 +35,24 @@ impl Player {
             .into_iter()
             .any(|session| task.wanted.iter().all(|wanted| evidence(session, &[]).holds(wanted)));
         let mut found = Vec::from_iter(is_idle.then(|| flaw(TaskFlaw::Idle)));
-        let loose = self.other_node_that_meets(task);
-        self.loose_tasks.extend(loose);
         match self.solve_task() {
             Err(error) => found.push(refused(error)),
-            Ok(()) => found.extend((self.block() == block).then(|| flaw(TaskFlaw::Missed))),
+            Ok(()) => found.extend((self.block() == block).then(|| self.unmet(task))),
         }
         found
     }
 
-    /// Tries a solution of one gesture on the other nodes, if the task's text names its node.
-    fn other_node_that_meets(&mut self, task: &Task) -> Option<LooseTask> {
-        let [WrittenMove { what: Move::Gesture(wanted), .. }] = &task.moves[..] else {
-            return None;
+    /// Explains the first condition of `task` that its solution has left unmet.
+    fn unmet(&self, task: &Task) -> Finding {
+        let evidence = evidence(&self.session, self.actions_in(self.block()));
+        let Some(wanted) = task.wanted.iter().find(|wanted| !evidence.holds(*wanted)) else {
+            return Finding::Task { line: task.line, flaw: TaskFlaw::Missed };
         };
-        let text = task.text.plain_text();
-        let is_named = |node: &Port| text.contains(&node.to_string());
-        let (named, block) = (wanted.node.filter(is_named)?, self.block());
-
-        for offer in self.offers() {
-            let Move::Gesture(play) = &offer.what else { continue };
-            let other = play.node.filter(|node| play.gesture == wanted.gesture && !is_named(node));
-            if let Some(other) = other
-                && self.play_move(&offer.what).is_ok()
-            {
-                let is_met = self.block() != block;
-                self.take_back().expect("a move was made");
-                if is_met {
-                    return Some(LooseTask {
-                        line: task.line,
-                        gesture: play.gesture,
-                        named,
-                        other,
-                    });
-                }
-            }
-        }
-        None
+        let line = match wanted {
+            TaskCondition::Goal(wanted) => wanted.line,
+            TaskCondition::Count(_) => task.line,
+        };
+        Finding::Goal { line, flaw: Flaw::Unmet(shortfall::explain(wanted, &evidence)) }
     }
 
     /// Plays the solution last, so that the level ends with its run.
@@ -98,7 +71,7 @@ impl Player {
         let line = task.moves.first().map_or(task.line, |first| first.line);
         found.extend(self.flaw_of_way(task, (line, &task.moves), right));
         found.dedup();
-        let failures = self.actions.iter().flat_map(|action| action.failures.clone());
+        let failures = self.actions().iter().flat_map(|action| action.failures.clone());
         failures.map(Finding::Output).chain(found).collect()
     }
 
@@ -116,7 +89,9 @@ impl Player {
         let plan = self.challenge()?.plan;
         let is_not_offered = |written: &&WrittenMove| {
             let (Move::Step(step) | Move::Broadcast(step)) = &written.what else { return false };
-            plan.contains(&written.what) && !task.commands.iter().any(|form| form.spells(step))
+            plan.contains(&written.what)
+                && !task.commands.iter().any(|form| form.spells(step))
+                && !task.typed_tools.iter().any(|tool| tool.covers(step))
         };
         match moves.iter().find(is_not_offered) {
             Some(written) => Some(Finding::Task { line: written.line, flaw: TaskFlaw::NotOffered }),

@@ -7,6 +7,7 @@
 //! At a goal, the learner's steps form an attempt: also a branch, but one that does not leave the
 //! lesson.
 
+mod activity;
 mod assertions;
 mod branches;
 mod challenge;
@@ -18,30 +19,33 @@ mod level;
 mod level_validation;
 mod moves;
 mod redirect_options;
+mod released;
 mod remedies;
 mod star_trials;
 mod state;
+mod trial;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_message::{Message, message, plural, translatable};
-use hashslot_sim::session::{Bookmark, Session};
+use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
 
-use crate::format::{Block, Finding, Lesson, Stage};
+use crate::format::{Block, Finding, Flaw, Lesson, Move, Stage};
 use crate::goal::validation as goal_validation;
 use crate::transcript::Output;
 use crate::{
     Mode, Observation, Refusal, Runner, RunnerRequest, Target, Unexpected, refusal, transcript,
 };
+use activity::Activity;
 pub use horizon::Horizon;
-pub(crate) use level_validation::LooseTask;
 #[doc(hidden)]
 pub use star_trials::StarCause;
 pub use state::{LessonState, StepRecord};
+pub(crate) use trial::Trial;
 
 /// The time that passes before each step, so that seeking can reach the state before it.
 pub const STEP_GAP: SimDuration = SimDuration::from_millis(1);
@@ -71,20 +75,9 @@ pub struct Player {
     /// The last `Verdict`, `QuizVerdict` or `GoalVerdict` request of each block, by block index.
     /// Kept for display, since the runner discards a block's state when it moves on.
     verdicts: BTreeMap<usize, RunnerRequest>,
-    /// The session's state at the last prediction, from which each option's `counter:` steps fork.
-    mark: Option<Bookmark>,
-    /// The learner's attempt, if the lesson is an incident.
-    incident: Option<crate::incident::Attempt>,
-    /// Whether the current branch is the learner's successful attempt at the most recent goal.
-    shows_result: bool,
-    /// The learner's actions, if the lesson is a level.
-    actions: Vec<crate::level::Action>,
-    /// The player's state before each recent action of a level, for undo.
-    snapshots: Vec<level::Snapshot>,
-    /// The learner's tries at the level's challenge.
-    tries: challenge::Tries,
-    /// The tasks that a test has found too easy to meet.
-    pub(crate) loose_tasks: Vec<LooseTask>,
+    activity: Activity,
+    /// The steps of solutions that a test has found to come after their goal is reached.
+    pub(crate) needless: Vec<Finding>,
     /// The translatable form of each branch's name, keyed by the English name.
     branch_labels: BTreeMap<String, Message>,
 }
@@ -108,6 +101,7 @@ impl Player {
     }
 
     fn on(session: Session, lesson: Arc<Lesson>, mode: Mode) -> Player {
+        let activity = Activity::of(&lesson);
         let runner = Runner::new(lesson, mode, Target::Simulator);
         let mut player = Player {
             session,
@@ -115,13 +109,8 @@ impl Player {
             mode,
             done: Vec::new(),
             verdicts: BTreeMap::default(),
-            mark: None,
-            incident: None,
-            shows_result: false,
-            actions: Vec::new(),
-            snapshots: Vec::new(),
-            tries: challenge::Tries::default(),
-            loose_tasks: Vec::new(),
+            activity,
+            needless: Vec::new(),
             branch_labels: BTreeMap::from([(SOLUTION.to_owned(), Message::plain(SOLUTION))]),
         };
         if mode == Mode::Learn {
@@ -205,7 +194,7 @@ impl Player {
     }
 
     /// Handles one runner request in test mode.
-    pub(super) fn test_on(&mut self, ask: &RunnerRequest) {
+    pub(crate) fn test_on(&mut self, ask: &RunnerRequest) {
         if self.play_one(ask) {
             return;
         }
@@ -214,10 +203,37 @@ impl Player {
         }
         let flaws = match self.runner.lesson().incident() {
             Some(incident) => Some(crate::incident::flaws(&mut self.session, incident)),
-            None => self.goal().map(|goal| goal_validation::flaws(&self.session, goal)),
+            None => self.flaws_of_goal(),
         };
         let observation = flaws.map_or(Observation::Seen, Observation::Tried);
         self.answer(observation).expect("a test waits for nobody");
+    }
+
+    /// Validates the current goal. A needless step fails no test, and a needless wait is harmless.
+    fn flaws_of_goal(&mut self) -> Option<Vec<Finding>> {
+        let goal = self.goal()?;
+        let mut flaws = goal_validation::flaws(&self.session, goal);
+        if let Some(&Finding::Goal { line, flaw: Flaw::Needless }) = flaws.last() {
+            let mut rest = goal.moves.iter().filter(|written| written.line >= line);
+            let only_waits =
+                rest.all(|it| matches!(&it.what, Move::Step(step) if step.only_waits()));
+            self.needless.extend(flaws.pop().filter(|_| !only_waits));
+        }
+        Some(flaws)
+    }
+
+    /// In a test, goes on after the current exercise without validating it.
+    pub(crate) fn pass_exercise(&mut self) {
+        let block = self.block();
+        // The next task begins where this one ends. The ordinary test reports a failure.
+        if self.task().is_some() && self.solve_task().is_ok() {
+            self.level_mut().snapshots.clear();
+        }
+        self.runner.enter(block + 1);
+    }
+
+    pub(crate) fn is_test(&self) -> bool {
+        self.mode == Mode::Test
     }
 
     /// Plays a whole lesson in test mode, with `seed` instead of its own.
@@ -249,7 +265,8 @@ impl Player {
         let observation = match ask {
             RunnerRequest::Perform { line, action } => self.perform(*line, action),
             RunnerRequest::Mark => {
-                self.mark = Some(self.session.bookmark());
+                let mark = self.session.bookmark();
+                self.change_lesson(|play| play.mark = Some(mark));
                 Observation::Seen
             }
             RunnerRequest::Fork { option } => self.fork_at_mark(*option),
@@ -307,7 +324,7 @@ impl Player {
         if self.is_away() {
             return Err(refusal!("you have left the lesson's run: go back to the lesson first"));
         }
-        if !self.shows_result {
+        if !self.shows_result() {
             self.back_to_lesson();
         }
         let ask = self.next();
@@ -331,14 +348,20 @@ impl Player {
     /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
     /// forks a branch first.
     pub fn execute(&mut self, line: &Line) -> Result<Output, Refusal> {
-        if let Some(attempt) = self.incident.as_mut().filter(|attempt| attempt.is_open()) {
-            return attempt.perform(&mut self.session, line);
+        match (&mut self.activity, line) {
+            (Activity::Incident(attempt), _) if attempt.is_open() => {
+                attempt.perform(&mut self.session, line)
+            }
+            (Activity::Level(_), Line::Step(step)) => {
+                self.act(std::slice::from_ref(step)).map(Output::from).map_err(|refusal| {
+                    Refusal::with_help(message!("this step cannot run"), refusal.message())
+                })
+            }
+            _ => self.execute_on_branch(line),
         }
-        if let (Line::Step(step), true) = (line, self.lesson().is_level()) {
-            return self.act(std::slice::from_ref(step)).map(Output::from).map_err(|refusal| {
-                Refusal::with_help(message!("this step cannot run"), refusal.message())
-            });
-        }
+    }
+
+    fn execute_on_branch(&mut self, line: &Line) -> Result<Output, Refusal> {
         if let Some(attempt) = self.attempt() {
             attempt.check_allowed(line)?;
         }
@@ -408,10 +431,11 @@ impl Player {
             done: self.done.clone(),
             verdicts,
             spent: attempt.as_ref().map_or(0, |attempt| attempt.spent()),
+            note: attempt.as_ref().and_then(|attempt| attempt.note()),
             is_out_of_steps: attempt.is_some_and(|attempt| attempt.is_out_of_steps(&checks)),
             checks,
             horizon: self.horizon().map(|horizon| horizon.position),
-            shows_result: self.shows_result,
+            shows_result: self.shows_result(),
             redirect_targets: self.redirect_targets(),
         }
     }

@@ -1,14 +1,44 @@
-//! `Player` methods that list and play the moves of a level.
+//! `Player` methods that list, expand and play moves.
 
-use hashslot_sim::step::Step;
+use hashslot_base::SimDuration;
+use hashslot_sim::step::{Port, Step};
 
 use super::Player;
-use crate::format::Move;
-use crate::level::{Board, ChallengeRequest, Offer};
+use super::activity::Activity;
+use crate::format::{Gesture, Move, Play};
+use crate::level::{Board, ChallengeRequest, Offer, Operator};
 use crate::{Refusal, RunnerRequest, refusal};
+
+/// The time in which the other nodes hear of a new one.
+const JOIN_WAIT: SimDuration = SimDuration::from_secs(5);
 
 #[doc(hidden)]
 impl Player {
+    /// The steps that `what` stands for now, in any activity. `new_node` is the port for a node
+    /// that it adds outside a level; `None` for the next free one.
+    pub fn expand(&self, what: &Move, new_node: Option<Port>) -> Result<Vec<Step>, Refusal> {
+        // The first step at a goal forks from the end of the main run, whatever is displayed.
+        let session = &self.session;
+        let world =
+            if self.is_before_attempt() { session.branch().world() } else { session.world() };
+        let known = self.open_incident().and(self.incident()).map(|state| state.nodes);
+        let operator = match (&self.activity, &known) {
+            (Activity::Level(_), _) => {
+                return self.board()?.steps_of(what).ok_or_else(|| not_offered(what));
+            }
+            (_, Some(known)) => Operator::in_incident(world, known),
+            (_, None) => Operator::of(world),
+        };
+        let mut steps = operator.with_new_node(new_node).steps_of(what)?;
+
+        // Time stands still here, so the others would not know the node when Balance is pressed.
+        let adds_master = matches!(what, Move::Gesture(Play { gesture: Gesture::AddMaster, .. }));
+        if adds_master && steps.len() > 1 {
+            steps.push(Step::Run(JOIN_WAIT));
+        }
+        Ok(steps)
+    }
+
     /// The current task at the end of the run; an error if no move can be made.
     pub(super) fn board(&self) -> Result<Board<'_>, Refusal> {
         let task = self.task().ok_or_else(|| match self.next() {
@@ -66,8 +96,7 @@ impl Player {
     /// Makes a move, and returns its output.
     pub fn play_move(&mut self, what: &Move) -> Result<Vec<String>, Refusal> {
         let board = self.board()?;
-        let not_offered =
-            || refusal!("this task does not offer `{name}` now", name = what.to_string());
+        let not_offered = || not_offered(what);
         if let Move::Choose { name, option } = what {
             let mut choices = board.task.challenge.iter().flat_map(|challenge| &challenge.choices);
             let choice = choices.position(|choice| choice.name == *name).ok_or_else(not_offered)?;
@@ -94,4 +123,8 @@ impl Player {
         }
         Ok(())
     }
+}
+
+fn not_offered(what: &Move) -> Refusal {
+    refusal!("this task does not offer `{name}` now", name = what.to_string())
 }

@@ -37,6 +37,9 @@ pub struct LessonState {
     /// For each option of the open prediction, the node to which it redirects the client.
     #[serde(default)]
     pub redirect_targets: Vec<Option<u16>>,
+    /// The index in the current goal's `notes` of the feedback on the attempt, if any.
+    #[serde(default)]
+    pub note: Option<usize>,
 }
 
 impl LessonState {

@@ -111,10 +111,10 @@ fn only_tools_are_allowed_and_they_count() {
     let mut lab = GoalLab::new();
     assert!(lab.refusal("$ crash 7001").contains("use `kill` and `GET`"));
     assert!(lab.refusal("7000> SET hello moon").contains("use `kill` and `GET`"));
-    // `> GET foo` is redirected, and costs two.
+    // `> GET foo` is redirected, which is free.
     let shown = lab.run_lines(&["7000> CLUSTER NODES", "> GET foo", "$ run 1s", "7000> GET hello"]);
-    assert_eq!(shown.lesson.spent, 3);
-    lab.run_lines(&["$ kill 7004"]);
+    assert_eq!(shown.lesson.spent, 2);
+    lab.run_lines(&["$ kill 7004", "$ kill 7005"]);
     assert!(lab.refusal("$ kill 7001").contains("only 4 steps"));
     let shown = lab.shown(RequestKind::BackToLesson);
     assert_eq!(shown.lesson.spent, 0, "it begins again");
@@ -166,7 +166,7 @@ fn a_shown_solution_earns_nothing() {
     assert_eq!((spent(&shown), shown.lesson.pause), (None, Pause::Away));
     lab.shown(RequestKind::BackToLesson);
     let shown = lab.run_lines(&["7000> GET hello", "> GET foo", "$ kill 7001", "$ run 10s"]);
-    assert_eq!(spent(&shown), Some(4), "one may try again");
+    assert_eq!(spent(&shown), Some(3), "one may try again");
     lab.shown(RequestKind::BackToLesson);
     let shown = lab.run_lines(&["7000> GET hello", "$ kill 7001", "$ run 10s"]);
     assert_eq!(spent(&shown), Some(2), "the best try counts");
