@@ -1,6 +1,9 @@
 //! The lesson checks of `hashslot test`: errors found by running a lesson, and non-fatal warnings.
 
+mod attack;
 mod near_miss;
 mod play;
 pub mod samples;
 mod warnings;
+
+pub use attack::Effort;

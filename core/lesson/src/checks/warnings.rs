@@ -3,14 +3,13 @@
 
 use hashslot_base::TextError;
 
-use super::near_miss;
+use super::{Effort, near_miss};
 use crate::Player;
 use crate::checks::samples;
 use crate::format::answer::matching_options;
 use crate::format::diagnostic::Diagnostics;
 use crate::format::finding::quote_output;
 use crate::format::{Block, Choice, Diagnostic, Ids, Lesson, Predict};
-use crate::player::LooseTask;
 
 impl Lesson {
     /// Returns the static warnings: mistyped interactive blocks, assertions that cannot be checked,
@@ -44,22 +43,25 @@ impl Lesson {
 
 impl Player {
     /// Returns the [warnings of the lesson](Lesson::warnings), plus one for each prediction played
-    /// so far whose actual answer the author had marked as wrong, and one for each tested task that
-    /// a move on the wrong node finishes.
+    /// so far whose actual answer the author had marked as wrong. A test also attacks each
+    /// exercise, which plays the lesson once more.
     pub fn warnings(&self) -> Vec<Diagnostic> {
-        sorted(
-            [self.lesson().warnings(), self.unintended_answers(), self.loose_warnings()].concat(),
-        )
+        self.warnings_with(self.is_test().then_some(Effort::Quick))
     }
 
-    fn loose_warnings(&self) -> Vec<Diagnostic> {
-        let mut diagnostics = Diagnostics::new(&self.lesson().file, &self.lesson().source);
-        for &LooseTask { line, gesture, named, other } in &self.loose_tasks {
-            let message = format!("this task names {named}, but `{gesture} {other}` meets it too");
-            let help = format!("write `tools: {gesture} {named}`, or name {named} in `when:`");
-            diagnostics.add_line(line, message, help);
-        }
-        diagnostics.finish()
+    /// Like [`Player::warnings`], with this effort for the attack; `None` leaves it out.
+    #[doc(hidden)]
+    pub fn warnings_with(&self, effort: Option<Effort>) -> Vec<Diagnostic> {
+        let lesson = self.lesson();
+        let unfair = effort.map(|effort| lesson.attack(effort)).unwrap_or_default();
+        let of_run = [self.unintended_answers(), self.needless_steps()].concat();
+        sorted([lesson.warnings(), of_run, unfair].concat())
+    }
+
+    /// Returns a warning for each tested goal that is reached before its solution ends.
+    #[doc(hidden)]
+    pub fn needless_steps(&self) -> Vec<Diagnostic> {
+        self.needless.iter().map(|finding| finding.diagnostic(self.lesson())).collect()
     }
 
     #[doc(hidden)]

@@ -13,6 +13,7 @@ use hashslot_core::lab::{BuiltinLesson, Player};
 use hashslot_core::lesson::{Colour, Finding, Lesson, render_all};
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_core_tests::{root, seeds};
+use hashslot_lesson::checks::Effort;
 use libtest_mimic::Trial;
 
 use crate::{digests, english, trial};
@@ -96,10 +97,15 @@ impl LessonFile {
     }
 }
 
-/// Panics if the run has a finding or a warning.
+/// Panics if the run has a finding or a warning. A thorough run attacks the exercises in full.
 pub fn assert_clean(player: &Player, run: &str) {
+    let effort = if seeds::is_thorough() { Effort::Thorough } else { Effort::Quick };
+    assert_clean_with(player, run, Some(effort));
+}
+
+fn assert_clean_with(player: &Player, run: &str, effort: Option<Effort>) {
     assert_no_findings(player.lesson(), player.findings(), run);
-    let warnings = player.warnings();
+    let warnings = player.warnings_with(effort);
     assert!(warnings.is_empty(), "{run}:\n{}", render_all(&warnings, Colour::Plain));
 }
 
@@ -120,7 +126,10 @@ fn plays_as_written(file: &LessonFile) {
 pub fn holds_under_other_seeds(file: &LessonFile) {
     let lesson = file.parse();
     for seed in 0..seeds::count_by_tier(1, 30) {
-        assert_clean(&Player::test_with_seed(&lesson, seed), &format!("with seed {seed}"));
+        // The quick tier attacks a lesson only with its own seed.
+        let effort = (seeds::is_thorough() && seed == 0).then_some(Effort::Thorough);
+        let player = Player::test_with_seed(&lesson, seed);
+        assert_clean_with(&player, &format!("with seed {seed}"), effort);
     }
 }
 

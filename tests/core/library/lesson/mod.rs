@@ -2,6 +2,7 @@
 
 mod documented;
 mod errors;
+mod fairness;
 mod goals;
 mod intent;
 mod level_rules;
