@@ -62,6 +62,12 @@ pub enum Action {
     /// A learner's action in a game level, or an undo.
     #[serde(rename = "l")]
     Level(LevelRequest),
+    /// The next action has met a task, but an earlier release left the task open.
+    #[serde(rename = "h")]
+    HoldTask,
+    /// The task that was held open ends.
+    #[serde(rename = "f")]
+    ReleaseTask,
 }
 
 /// A log of actions, oldest first.
@@ -106,6 +112,8 @@ impl ActionLog {
             PlayRequest::Elapse(span) => Action::Elapse(span),
             PlayRequest::Incident(request) => Action::Incident(request),
             PlayRequest::Level(request) => Action::Level(request),
+            PlayRequest::HoldTask => Action::HoldTask,
+            PlayRequest::ReleaseTask => Action::ReleaseTask,
         };
         match (self.0.last_mut(), action) {
             (Some(Action::Continue(times)), Action::Continue(_)) => *times += 1,
@@ -130,6 +138,14 @@ impl ActionLog {
 
     pub fn iter(&self) -> impl Iterator<Item = &Action> {
         self.0.iter()
+    }
+
+    /// Whether the log has a step of the learner, which a judge may have marked.
+    pub fn has_steps(&self) -> bool {
+        let is_step = |action: &Action| {
+            matches!(action, Action::Do(..) | Action::DoWithIds(..) | Action::Level(_))
+        };
+        self.0.iter().any(is_step)
     }
 
     /// Returns the requests that replay the log; `None` if there are too many.
@@ -183,6 +199,8 @@ impl Action {
             Action::Elapse(span) => play(PlayRequest::Elapse(span)),
             Action::Incident(request) => play(PlayRequest::Incident(request)),
             Action::Level(request) => play(PlayRequest::Level(request)),
+            Action::HoldTask => play(PlayRequest::HoldTask),
+            Action::ReleaseTask => play(PlayRequest::ReleaseTask),
             Action::BackToLesson => play(PlayRequest::BackToLesson),
             Action::Switch(branch) => play(PlayRequest::Switch(branch)),
             Action::Drop(branch) => play(PlayRequest::Drop(branch)),

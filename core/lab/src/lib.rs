@@ -30,7 +30,9 @@ pub mod level;
 pub mod node_names;
 mod opening;
 pub mod paste_link;
+mod reader;
 pub mod reading;
+mod replay;
 mod request;
 mod response;
 pub mod revision;
@@ -137,8 +139,6 @@ impl Lab {
             LabRequest::Author(request) => self.on_author(request),
             LabRequest::Run(request) => {
                 let workspace = self.workspace.as_mut().ok_or_else(nothing_open)?;
-                // Not in a replay: a stored link can hold a slip, which has counted as a move.
-                request.step().map_or(Ok(()), |step| workspace.player.check_syntax(step))?;
                 workspace.respond(request, &mut self.viewpoint)
             }
         }

@@ -116,7 +116,7 @@ impl Lab {
         let ignored = player.lesson().front.config_note().filter(|_| player.incident().is_none());
         let note = note.or(ignored.map(|note| message!("Some settings have {note}.", note)));
         let at = player.session().world().now();
-        let mut workspace = Workspace::new(opened, player, at, None);
+        let mut workspace = Workspace::new(opened, player, at);
         workspace.player.play_to_pause();
         workspace.player.seek(at);
         if workspace.player.lesson().is_level() {
@@ -160,12 +160,17 @@ impl Lab {
         // Keep the current lab until the replay has succeeded.
         let (mut fresh, opened) = self.reopened(&saved.opened)?;
         let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
-        let refused = workspace.replay(&asks, &mut fresh.viewpoint).ok_or(LinkError::Endless)?;
+        let refused = match saved.is_judged_by_trace {
+            true => workspace.replay(&asks, &mut fresh.viewpoint),
+            false => workspace.migrate(&asks, &mut fresh.viewpoint),
+        };
+        let refused = refused.ok_or(LinkError::Endless)?;
         workspace.pending.clone_from(&saved.pending);
         let note = workspace.difference(&saved, refused);
         // If the replay diverged, the saved trace position would point to a different event.
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
         if workspace.player.lesson().is_level() {
+            workspace.end_migration(&mut fresh.viewpoint);
             workspace.show_present();
         }
         let answer = workspace.opened(&fresh.viewpoint, note);
@@ -189,25 +194,6 @@ impl Workspace {
         ResponseKind::Opened { lesson, id, key, shown, note }
     }
 
-    /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
-    /// exceeded.
-    pub(super) fn replay(
-        &mut self,
-        asks: &[RunRequest],
-        viewpoint: &mut Viewpoint,
-    ) -> Option<usize> {
-        let nodes = u64::from(self.player.session().setup().nodes());
-        let time_max = Session::node_time_max(nodes);
-        let mut refused = 0;
-        for ask in asks {
-            refused += usize::from(self.handle(ask.clone(), viewpoint).is_err());
-            if self.player.session().time_played() > time_max {
-                return None;
-            }
-        }
-        Some(refused)
-    }
-
     pub(super) fn saved(&self) -> Saved {
         Saved {
             version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -217,6 +203,7 @@ impl Workspace {
             position: self.cursor.position,
             digest: self.digest(),
             pending: self.pending.clone(),
+            is_judged_by_trace: self.sandbox().is_none() && self.actions.has_steps(),
         }
     }
 

@@ -130,6 +130,9 @@ pub enum ResponseKind {
     /// The mesh, if the nodes have one.
     #[doc(hidden)]
     Mesh(Option<Box<Mesh>>),
+    /// The script lines of a move.
+    #[doc(hidden)]
+    Steps(Vec<String>),
 }
 
 /// The index entry of a built-in lesson.

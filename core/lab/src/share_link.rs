@@ -56,6 +56,10 @@ pub struct Saved {
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     #[serde(rename = "w", default, skip_serializing_if = "Pending::is_empty")]
     pub pending: Pending,
+    /// Whether the actions were made under a judge that reads the trace. The links of releases up
+    /// to `62058529` lack this field, and so does one without steps, which needs no migration.
+    #[serde(rename = "j", default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_judged_by_trace: bool,
 }
 
 /// The source that a lab was opened from.
@@ -241,6 +245,7 @@ mod tests {
             position: Some(77),
             digest: "0123456789abcdef".to_owned(),
             pending: Pending::new(),
+            is_judged_by_trace: false,
         }
     }
 

@@ -105,7 +105,8 @@ pub fn check(text: &str) -> Report {
         mistakes,
         has_other_output: findings.iter().any(is_output),
         samples: samples::find(text),
-        warnings: [lesson.syntax_warnings(), player.unintended_answers()].concat(),
+        warnings: [lesson.syntax_warnings(), player.unintended_answers(), player.needless_steps()]
+            .concat(),
     }
 }
 

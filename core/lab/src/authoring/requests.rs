@@ -13,6 +13,7 @@ use crate::builtin::find_version;
 use crate::opening::no_text;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::share_link::LabSource;
+use crate::workspace::Activity;
 use crate::{Lab, LabResult, ResponseKind, Workspace, nothing_open};
 
 /// The file name of a draft in a lab.
@@ -74,10 +75,10 @@ impl Lab {
             Player::try_new(lesson.into()).ok_or_else(|| untranslated(runs::NO_CLUSTER))?;
         let opened = LabSource::Text { file: FILE.to_owned(), source: text.to_owned() };
         let at = player.session().now();
-        let mut workspace = Workspace::new(opened, player, at, None);
+        let mut workspace = Workspace::new(opened, player, at);
         workspace.player.play_to_pause();
         workspace.play_to_line(usize::MAX)?;
-        workspace.queries = Some(Queries::default());
+        workspace.activity = Activity::Recording(Queries::default());
         Ok(self.set_workspace(workspace, None))
     }
 
@@ -163,8 +164,9 @@ impl Workspace {
     }
 
     fn recorded(&self) -> LabResult {
-        let queries =
-            self.queries.as_ref().ok_or_else(|| untranslated("nothing is being recorded"))?;
+        let Activity::Recording(queries) = &self.activity else {
+            return Err(untranslated("nothing is being recorded"));
+        };
         let mut start = self.player.session().clone();
         start.switch(LESSON);
         let (lesson, branch) = (start.branch().script(), self.player.session().branch());

@@ -9,6 +9,7 @@ use crate::Workspace;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
+use crate::workspace::Activity;
 
 /// A request about a level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,6 +52,11 @@ impl Workspace {
                     self.milestones.clear();
                     self.play_to_task();
                 }
+            }
+            RunRequest::Play(PlayRequest::HoldTask) => self.player.hold_task(),
+            RunRequest::Play(PlayRequest::ReleaseTask) => {
+                self.player.release_task();
+                self.play_to_task();
             }
             RunRequest::Play(PlayRequest::Lesson(LessonRequest::ChooseAll(options))) => {
                 self.player.answer(Observation::ChosenAll(options.clone()))?;
@@ -115,7 +121,8 @@ impl Workspace {
         self.show_present();
         let (before, known) = (self.cursor, self.player.actions().len());
         let output = play(&mut self.player).inspect_err(|_| self.move_cursor(shown))?;
-        self.unseen_actions = self.player.actions().len().saturating_sub(known);
+        let unseen_actions = self.player.actions().len().saturating_sub(known);
+        self.activity = Activity::Level { unseen_actions };
         self.play_to_task();
         self.move_cursor(before);
         self.advance_in_level();

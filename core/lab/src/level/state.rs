@@ -11,6 +11,7 @@ use hashslot_view::{hashing, shortened, stage};
 use serde::{Deserialize, Serialize};
 
 use crate::sandbox::real_command::real_command;
+use crate::workspace::Activity;
 use crate::{ViewState, Workspace};
 
 /// The maximum length of `LevelState::key_slots`.
@@ -99,11 +100,9 @@ fn ran(action: &Action, is_over: bool, world: &World) -> Vec<Ran> {
 impl Workspace {
     /// Adds the state of the open level, if any, to `shown`.
     pub(crate) fn add_level(&mut self, shown: &mut ViewState) {
-        if !self.player.lesson().is_level() {
-            return;
-        }
+        let Activity::Level { unseen_actions } = &mut self.activity else { return };
         if shown.is_caught_up {
-            self.unseen_actions = 0;
+            *unseen_actions = 0;
         }
         let level = self.level_state(shown);
         if level.challenge.is_some() {
@@ -139,7 +138,7 @@ impl Workspace {
     fn level_state(&self, shown: &ViewState) -> LevelState {
         let (lesson, world) = (self.player.lesson(), self.player.session().world());
         let actions = self.player.actions();
-        let (seen, unseen) = actions.split_at(actions.len().saturating_sub(self.unseen_actions));
+        let (seen, unseen) = actions.split_at(actions.len().saturating_sub(self.unseen_actions()));
         let block = unseen.first().map_or(self.player.block(), |action| action.block);
         let last = seen.last().filter(|action| action.block == block);
         let open = || vec![false; lesson.task(block).map_or(0, |task| task.wanted.len())];

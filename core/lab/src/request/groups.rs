@@ -5,6 +5,7 @@
 
 use hashslot_base::{SimDuration, TextError};
 use hashslot_diagnosis::report::RunWithout;
+use hashslot_lesson::format::Move;
 use hashslot_lesson::incident::IncidentRequest;
 use hashslot_sim::step::{Line, Step};
 use hashslot_view::mesh::MessageId;
@@ -70,6 +71,10 @@ pub enum PlayRequest {
     Drop(usize),
     Incident(IncidentRequest),
     Level(LevelRequest),
+    /// Keeps a level's task open during the next action. Only the migration of a link asks this.
+    HoldTask,
+    /// Finishes a task that was held open.
+    ReleaseTask,
 }
 
 /// The learner's input to the current block of a lesson.
@@ -102,6 +107,7 @@ pub enum CursorRequest {
 pub enum QueryRequest {
     Inspect(Inspection),
     Link,
+    Steps { what: Move, new_node: Option<u16> },
 }
 
 /// A query whose answer shows the state or the history of the cluster.
@@ -212,6 +218,7 @@ impl From<RequestKind> for LabRequest {
             RequestKind::ShowTraffic { traffic } => cursor(CursorRequest::ShowTraffic(traffic)),
 
             RequestKind::Link => query(QueryRequest::Link),
+            RequestKind::Steps { what, new_node } => query(QueryRequest::Steps { what, new_node }),
             RequestKind::Why { position } => inspect(Inspection::Why(position)),
             RequestKind::WhyNode { node } => inspect(Inspection::WhyNode(node)),
             RequestKind::WhyBelief { by, of } => inspect(Inspection::WhyBelief { by, of }),

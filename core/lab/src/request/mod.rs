@@ -7,6 +7,7 @@ mod groups;
 
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::report::RunWithout;
+use hashslot_lesson::format::Move;
 use hashslot_lesson::incident::IncidentRequest;
 use hashslot_view::mesh::MessageId;
 use hashslot_view::{Direction, EventKinds, Filter, Traffic};
@@ -56,9 +57,9 @@ pub enum RequestKind {
     ChooseAll { options: Vec<usize> },
     /// Plays the `counter:` steps of a prediction's option, which would make that option correct.
     WhatIf { option: usize },
-    /// Executes a line typed by the learner, in `lab` block syntax. A step forks from the lesson's
-    /// main run at the displayed time. At a goal, the simulation may then run on until the step
-    /// takes effect.
+    /// Executes a line typed by the learner: a line of a `lab` block, a gesture, or an answer to
+    /// redis-cli. A step forks from the lesson's main run at the displayed time. At a goal, the
+    /// simulation may then run on until the step takes effect.
     Do { line: String },
     /// Returns to the lesson's main run.
     BackToLesson,
@@ -164,4 +165,8 @@ pub enum RequestKind {
     /// Returns the mesh at the displayed time, with the contents of one message.
     #[doc(hidden)]
     Mesh { opened: Option<MessageId> },
+    /// Returns the script lines that a click or a drag stands for now. `new_node` is the port for a
+    /// node that it adds; `None` for the next free one.
+    #[doc(hidden)]
+    Steps { what: Move, new_node: Option<u16> },
 }

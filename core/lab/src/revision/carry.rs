@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 
-use hashslot_lesson::RunnerRequest;
 use hashslot_lesson::format::{Block, Lesson};
+use hashslot_lesson::{Refusal, RunnerRequest};
 use hashslot_message::message;
 
 use super::{corresponding_tasks, is_challenge, wording};
@@ -16,7 +16,7 @@ use crate::actions::{Action, ActionLog};
 use crate::class::chosen_options;
 use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
-use crate::share_link::{self, LinkError};
+use crate::share_link::{self, LinkError, Saved};
 use crate::{Lab, LabResult, Viewpoint, Workspace, nothing_open};
 
 /// The actions that answer or solve tasks, by block.
@@ -26,22 +26,34 @@ impl Lab {
     /// Starts the open lesson again with the work of the saved `lab`. An error changes nothing.
     pub(crate) fn carry_over(&mut self, lab: &str) -> LabResult {
         let saved = share_link::read(lab)?;
-        let requests = saved.deeds.requests().ok_or(LinkError::Damaged)?;
         let current = &self.workspace.as_ref().ok_or_else(nothing_open)?.opened;
-        let mut new = self.reopened(current)?.0.workspace.ok_or(LinkError::Damaged)?;
-        let mut old = self.reopened(&saved.opened)?.0.workspace.ok_or(LinkError::Damaged)?;
+        let start_of = |source| {
+            self.reopened(source)?.0.workspace.ok_or_else(|| Refusal::from(LinkError::Damaged))
+        };
+        let deeds = deeds_of(&saved, start_of(&saved.opened)?)?;
+        let requests = deeds.requests().ok_or(LinkError::Damaged)?;
+
+        let (mut old, mut new) = (start_of(&saved.opened)?, start_of(current)?);
         let pairs = corresponding_tasks(old.player.lesson(), new.player.lesson());
-        let is_whole = if has_same_outline(old.player.lesson(), new.player.lesson(), &pairs) {
-            new.pending = saved.pending;
+        let work = old.replay_by_task(&deeds).ok_or(LinkError::Endless)?;
+
+        let mut is_whole = None;
+        if has_same_outline(old.player.lesson(), new.player.lesson(), &pairs) {
+            new.pending.clone_from(&saved.pending);
             let refused = new.replay(&requests, &mut Viewpoint::default());
-            refused.ok_or(LinkError::Endless)? == 0
-        } else {
-            let work = old.replay_by_task(&saved.deeds).ok_or(LinkError::Endless)?;
+            is_whole = Some(refused.ok_or(LinkError::Endless)? == 0);
+
+            // Where a goal ends at another step, a later `Continue` gives it up or skips a block.
+            if reached_goals(&new) != reached_goals(&old) {
+                (new, is_whole) = (start_of(current)?, None);
+            }
+        }
+        let is_whole = is_whole.unwrap_or_else(|| {
             let moved = |(block, log)| Some((*pairs.get(&block)?, log));
             new.pending = saved.pending.into_iter().chain(work).filter_map(moved).collect();
             new.advance_like(&old, &pairs);
             new.player.state().verdicts.len() >= old.player.state().verdicts.len()
-        };
+        });
         new.catch_up();
         new.previous = None;
         let note = message!("This lesson has changed. Your answers to unchanged tasks are kept.");
@@ -135,6 +147,27 @@ impl Workspace {
             }
         }
     }
+}
+
+/// The actions of `saved` in today's meaning. `start` is the lab in which they were made.
+fn deeds_of(saved: &Saved, mut start: Workspace) -> Result<ActionLog, LinkError> {
+    if saved.is_judged_by_trace || !saved.deeds.has_steps() {
+        return Ok(saved.deeds.clone());
+    }
+    let requests = saved.deeds.requests().ok_or(LinkError::Damaged)?;
+    start.migrate(&requests, &mut Viewpoint::default()).ok_or(LinkError::Endless)?;
+    start.end_migration(&mut Viewpoint::default());
+    Ok(start.actions)
+}
+
+/// The blocks of the goals that the learner has reached.
+fn reached_goals(workspace: &Workspace) -> Vec<usize> {
+    let (lesson, verdicts) = (workspace.player.lesson(), workspace.player.state().verdicts);
+    let is_reached = |(block, verdict): &(usize, RunnerRequest)| {
+        matches!(lesson.blocks[*block], Block::Goal(_))
+            && matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+    };
+    verdicts.into_iter().filter(is_reached).map(|(block, _)| block).collect()
 }
 
 /// Whether every recorded action means the same in both lessons.

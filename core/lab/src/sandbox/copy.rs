@@ -5,6 +5,7 @@ use hashslot_lesson::{Player, refusal};
 
 use crate::response::LabResult;
 use crate::share_link::{self, LabSource};
+use crate::workspace::Activity;
 use crate::{Lab, ViewState, Workspace};
 
 /// Returns the URL fragment of a sandbox in the state in which the lesson `source` ends.
@@ -23,11 +24,14 @@ impl Lab {
             .and_then(|lesson| Player::try_new(lesson.into()))
             .ok_or_else(|| refusal!("this copy of a cluster is damaged: make a new one"))?;
         let (opened, at) = (LabSource::Copy(source.to_owned()), player.session().now());
-        let mut workspace = Workspace::new(opened, player, at, None);
+        let mut workspace = Workspace::new(opened, player, at);
         workspace.skip_to(usize::MAX)?;
         // A link replays only the user's actions.
         workspace.actions = Default::default();
-        workspace.copied_at = Some(workspace.cursor.at.since(workspace.origin()));
+        let copied_at = workspace.cursor.at.since(workspace.origin());
+        if let Activity::Sandbox(sandbox) = &mut workspace.activity {
+            sandbox.copied_at = Some(copied_at);
+        }
         Ok(self.set_workspace(workspace, None))
     }
 }
@@ -35,7 +39,8 @@ impl Lab {
 impl Workspace {
     /// Hides the steps that have built a copy: they are not the history of the real cluster.
     pub(super) fn hide_copying(&self, shown: &mut ViewState) {
-        let Some(start) = self.copied_at.filter(|start| *start <= shown.elapsed) else { return };
+        let copied_at = self.sandbox().and_then(|sandbox| sandbox.copied_at);
+        let Some(start) = copied_at.filter(|start| *start <= shown.elapsed) else { return };
         shown.begins = shown.begins.max(start);
         shown.marks.retain(|mark| mark.elapsed > start);
         shown.commands.retain(|mark| mark.elapsed > start);

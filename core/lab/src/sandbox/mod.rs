@@ -24,6 +24,7 @@ use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
+use crate::workspace::Activity;
 use crate::{Lab, Workspace};
 pub use hashslot_lesson::STEP_GAP;
 pub(crate) use log::Log;
@@ -135,21 +136,11 @@ impl Lab {
             translatable!("A cluster of your own."),
         );
         player.answer(Observation::Seen)?;
-        Ok(self.set_workspace(Workspace::new(LabSource::Sandbox(sandbox), player, at, None), None))
+        Ok(self.set_workspace(Workspace::new(LabSource::Sandbox(sandbox), player, at), None))
     }
 }
 
 impl Workspace {
-    pub(super) fn sandbox(&self) -> Option<Sandbox> {
-        match self.opened {
-            LabSource::Sandbox(sandbox) => Some(sandbox),
-            LabSource::Copy(_) => {
-                Some(Sandbox { version: self.player.lesson().front.version, ..Sandbox::default() })
-            }
-            LabSource::Shelved { .. } | LabSource::Text { .. } => None,
-        }
-    }
-
     /// Applies a step at the displayed time, and moves the cursor to the new end of the run.
     pub(super) fn do_in_sandbox(&mut self, step: Step, viewpoint: &Viewpoint) -> LabResult {
         self.check_time_left(step.time_max())?;
@@ -195,8 +186,11 @@ impl Workspace {
     /// Returns the log of the current branch, brought up to date.
     fn log(&mut self) -> &Log {
         let session = self.player.session();
-        self.logs.resize_with(session.branches().len(), Log::default);
-        let log = &mut self.logs[session.current()];
+        let Activity::Sandbox(sandbox) = &mut self.activity else {
+            unreachable!("only a sandbox shows a log")
+        };
+        sandbox.logs.resize_with(session.branches().len(), Log::default);
+        let log = &mut sandbox.logs[session.current()];
         log.read(session.branch().world(), session.trace());
         log
     }

@@ -69,7 +69,7 @@ impl RedisCliState {
 impl Workspace {
     /// Fills in the sandbox state of `shown`, if a sandbox is open.
     pub(crate) fn add_sandbox(&mut self, shown: &mut ViewState) {
-        let Some(start) = self.sandbox() else { return };
+        let Some(start) = self.sandbox().map(|sandbox| sandbox.start) else { return };
         let until = self.player.session().position().min(match shown.is_present {
             true => usize::MAX,
             false => shown.until,

@@ -11,11 +11,12 @@
 //! other request goes to [`Lab::handle`].
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::reader::{self, Input};
 use hashslot_lesson::transcript::Output;
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_message::{Message, translatable};
 use hashslot_sim::session::Session;
-use hashslot_sim::step::ClientName;
+use hashslot_sim::step::{ClientName, Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::request::{
@@ -24,6 +25,8 @@ use crate::request::{
 use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
+use crate::viewpoint::Viewpoint;
+use crate::workspace::Activity;
 use crate::{Lab, RequestKind, Response, Workspace};
 
 /// The status of a served cluster: its clock and connections.
@@ -115,16 +118,29 @@ impl Lab {
         }
     }
 
+    /// The steps that a typed line stands for, if they must be executed on the served cluster
+    /// itself. A line that is not of this kind goes to [`Lab::handle`].
+    #[doc(hidden)]
+    pub fn steps_for_served(&self, line: &str) -> Option<Vec<Step>> {
+        let workspace = self.workspace.as_ref().filter(|workspace| workspace.is_live())?;
+        match reader::read(line, None, workspace.player.session().world()).ok()?.input {
+            Input::Line(Line::Step(step)) => Some(vec![step]),
+            Input::Line(Line::Ask(_)) => None,
+            Input::Move(what) => workspace.steps_of(&what, None).ok(),
+        }
+    }
+
     /// Stores a newer snapshot, and displays it unless the watcher is in the past.
     pub fn refresh(&mut self, session: Session, served: ServedStatus) {
         if let Some(workspace) = &mut self.workspace {
             let present = session.ends_at();
-            match workspace.watch {
+            match workspace.watch() {
                 Some(WatchState { view: WatchMode::Live, .. }) => {
                     workspace.renew(session.clone(), served)
                 }
                 Some(WatchState { view: WatchMode::Behind, .. }) => {
-                    workspace.watch = Some(WatchState { view: WatchMode::Behind, served, present });
+                    workspace.activity =
+                        Activity::Served(WatchState { view: WatchMode::Behind, served, present });
                 }
                 None => {}
             }
@@ -168,7 +184,8 @@ impl Lab {
         let opened = LabSource::Text { file: String::new(), source: String::new() };
         let player = Player::of_session(session.clone(), TITLE, TEXT);
         let watching = WatchState { view: WatchMode::Live, served: *served, present: at };
-        let mut workspace = Workspace::new(opened, player, at, Some(watching));
+        let mut workspace = Workspace::new(opened, player, at);
+        workspace.activity = Activity::Served(watching);
         workspace.show_present();
         Ok(self.set_workspace(workspace, None))
     }
@@ -177,7 +194,7 @@ impl Lab {
     pub(super) fn go_live(&mut self) -> LabResult {
         let workspace = self.workspace.as_mut().ok_or_else(not_served)?;
         let Snapshot { session, served } = self.served.as_ref().ok_or_else(not_served)?;
-        workspace.watch.ok_or_else(not_watched)?;
+        workspace.watch().ok_or_else(not_watched)?;
         workspace.renew(session.clone(), *served);
         workspace.previous = None;
         Ok(workspace.shown(&self.viewpoint))
@@ -194,7 +211,7 @@ impl Lab {
 
 /// The watch state of an open served cluster.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct WatchState {
+pub(crate) struct WatchState {
     view: WatchMode,
     served: ServedStatus,
     /// The end time of the newest snapshot.
@@ -203,7 +220,7 @@ pub(super) struct WatchState {
 
 impl Workspace {
     pub(super) fn is_live(&self) -> bool {
-        matches!(self.watch, Some(WatchState { view: WatchMode::Live, .. }))
+        matches!(self.watch(), Some(WatchState { view: WatchMode::Live, .. }))
     }
 
     /// Switches to a newer snapshot of the served cluster, and displays its end. The main branch
@@ -217,13 +234,16 @@ impl Workspace {
         let position = self.notable_since(known).or(self.cursor.position);
         self.cursor = ViewCursor { position, at: present };
         self.previous = (before.at < present && self.is_live()).then_some(before);
-        self.watch = Some(WatchState { view: WatchMode::Live, served, present });
+        self.activity = Activity::Served(WatchState { view: WatchMode::Live, served, present });
     }
 
-    /// Rejects requests that are invalid for a watcher, and leaves live mode on navigation
-    /// requests.
-    pub(super) fn prepare_to_watch(&mut self, request: &RunRequest) -> Result<(), Refusal> {
-        let Some(watching) = &mut self.watch else { return Ok(()) };
+    /// Handles a watcher's request, which is never recorded. Navigation leaves live mode.
+    pub(super) fn handle_served(
+        &mut self,
+        request: &RunRequest,
+        viewpoint: &mut Viewpoint,
+    ) -> LabResult {
+        let Activity::Served(watching) = &mut self.activity else { return Err(not_watched()) };
         if *request == RunRequest::Query(QueryRequest::Link) {
             return Err(refusal!(
                 "a link cannot contain a served cluster: save the run as a file instead"
@@ -235,11 +255,11 @@ impl Workspace {
         if leaves_present(request) {
             watching.view = WatchMode::Behind;
         }
-        Ok(())
+        self.execute(request, viewpoint)
     }
 
     pub(super) fn live(&self) -> Option<Live> {
-        let WatchState { view, served, present } = self.watch?;
+        let WatchState { view, served, present } = self.watch()?;
         Some(Live { view, served, present: present.since(self.origin()) })
     }
 

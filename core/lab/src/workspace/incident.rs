@@ -17,8 +17,20 @@ use crate::viewpoint::Viewpoint;
 use crate::{Lane, ViewState, Workspace};
 
 impl Workspace {
-    /// Handles a request while an incident is open.
-    pub(super) fn execute_in_incident(
+    /// Handles and records a request while an incident is open.
+    pub(super) fn handle_in_incident(
+        &mut self,
+        request: RunRequest,
+        viewpoint: &mut Viewpoint,
+    ) -> LabResult {
+        let response = self.execute_in_incident(&request, viewpoint)?;
+        if let RunRequest::Play(request) = request {
+            self.actions.record_in_incident(request);
+        }
+        Ok(response)
+    }
+
+    fn execute_in_incident(
         &mut self,
         request: &RunRequest,
         viewpoint: &mut Viewpoint,
@@ -40,7 +52,9 @@ impl Workspace {
                 | CursorRequest::CatchUp
                 | CursorRequest::See(None),
             ) => Ok(self.shown(viewpoint)),
-            RunRequest::Query(request @ QueryRequest::Link) => self.query(request, viewpoint),
+            RunRequest::Query(request @ (QueryRequest::Link | QueryRequest::Steps { .. })) => {
+                self.query(request, viewpoint)
+            }
             RunRequest::Cursor(CursorRequest::See(Some(_)))
             | RunRequest::Query(QueryRequest::Inspect(_)) => Err(self.refuse(opens_later())),
         }
@@ -63,7 +77,9 @@ impl Workspace {
             | PlayRequest::RunWithout(_)
             | PlayRequest::Switch(_)
             | PlayRequest::Drop(_)
-            | PlayRequest::Level(_) => Err(self.refuse(opens_later())),
+            | PlayRequest::Level(_)
+            | PlayRequest::HoldTask
+            | PlayRequest::ReleaseTask => Err(self.refuse(opens_later())),
         }
     }
 
@@ -87,7 +103,7 @@ impl Workspace {
         if let IncidentRequest::Start { seed } = request {
             let player = Player::start_incident(attempt.original.clone(), seed)?;
             let at = player.session().now();
-            *self = Workspace::new(self.opened.clone(), player, at, None);
+            *self = Workspace::new(self.opened.clone(), player, at);
             viewpoint.by = None;
             return Ok(self.opened(viewpoint, None));
         }

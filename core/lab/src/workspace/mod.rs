@@ -1,63 +1,56 @@
-//! The open lesson or run, and the dispatch of its requests by mode.
+//! The open lesson or run: one timeline, and the [`Activity`] that handles its requests.
 //!
 //! | module | requests |
 //! |---|---|
+//! | `typing` | typed lines, which become the requests below |
 //! | `play` | steps, answers and branches, in an ordinary lesson |
 //! | `navigation`, `playback` | the displayed time |
 //! | `queries` | Why, the lists of the dock, and links |
-//! | `goal`, `incident` | these two modes |
+//! | `goal`, `incident` | the waits at a goal, and an incident that is open |
 //!
 //! Levels, the sandbox and served clusters handle their requests in their own folders.
 
+mod activity;
 mod goal;
 mod incident;
 mod navigation;
 mod play;
 mod playback;
 mod queries;
+mod typing;
 
-use hashslot_base::{SimDuration, Time};
+use hashslot_base::Time;
 use hashslot_lesson::Player;
 use hashslot_lesson::transcript::Output;
 use hashslot_message::{English, Locale, Message};
 use hashslot_view::Milestones;
 
 use crate::actions::ActionLog;
-use crate::request::{CursorRequest, RunRequest};
+use crate::reader::Reader;
+use crate::request::{CursorRequest, PlayRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind, ViewState};
 use crate::revision::Pending;
-use crate::served::WatchState;
 use crate::share_link::LabSource;
 use crate::view_state::{self, ViewCursor};
 use crate::viewpoint::Viewpoint;
-use crate::{authoring, sandbox};
+pub(crate) use activity::Activity;
 
 /// The state of the open lesson or run.
 pub(crate) struct Workspace {
     pub opened: LabSource,
+    pub activity: Activity,
     pub player: Player,
+    pub reader: Reader,
     pub cursor: ViewCursor,
     /// The previously displayed point, from which messages are animated; `None` after a jump.
     pub previous: Option<ViewCursor>,
     /// The milestone index of each branch.
     pub milestones: Vec<Milestones>,
-    /// The log of each branch, if this is a sandbox.
-    pub logs: Vec<sandbox::Log>,
-    /// The variables and files of the guide that is pasted into a sandbox.
-    pub guide: sandbox::shell::Guide,
-    /// The elapsed time at which the copy of a real cluster was complete, if this is one.
-    pub copied_at: Option<SimDuration>,
     pub actions: ActionLog,
-    /// The number of a level's last actions whose end has not been displayed yet.
-    pub unseen_actions: usize,
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     pub pending: Pending,
     /// The end of the last simulated minute that had no milestone.
     pub idle_until: Option<Time>,
-    /// The watch state, if this is a served cluster.
-    pub watch: Option<WatchState>,
-    /// The read-only queries typed during the editor's recording; `None` if it is not recording.
-    pub queries: Option<authoring::Queries>,
     /// The translatable notice of the last `Opened` response, held until that response is built.
     pub note: Option<Message>,
     /// Returns the user's locale. A function keeps the lab `Send`, which `dyn Locale` is not.
@@ -66,42 +59,28 @@ pub(crate) struct Workspace {
 
 impl Workspace {
     /// Creates the state with the cursor at `at` and an empty action log.
-    pub fn new(
-        opened: LabSource,
-        player: Player,
-        at: Time,
-        watch: Option<WatchState>,
-    ) -> Workspace {
+    pub fn new(opened: LabSource, player: Player, at: Time) -> Workspace {
         Workspace {
+            activity: Activity::of(&opened, &player),
             opened,
             player,
+            reader: Reader::default(),
             cursor: ViewCursor { position: None, at },
             previous: None,
             milestones: Vec::new(),
-            logs: Vec::new(),
-            guide: Default::default(),
-            copied_at: None,
             actions: ActionLog::default(),
-            unseen_actions: 0,
             pending: Pending::new(),
             idle_until: None,
-            watch,
-            queries: None,
             note: None,
             locale: || &English,
         }
     }
 
-    /// Handles a user's request, plus automatic steps: sandbox setup, a goal's wait, pending work.
+    /// Handles a user's request, and then the pending work that has become due.
     pub fn respond(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
-        let mut response = if self.sandbox().is_some() {
-            self.handle_in_sandbox(request, viewpoint)
-        } else if let Err(refusal) = sandbox::shell::refuse_shell_line(&request) {
-            Err(refusal)
-        } else if self.player.is_at_goal() {
-            self.handle_at_goal(request, viewpoint)
-        } else {
-            self.handle(request, viewpoint)
+        let mut response = match request {
+            RunRequest::Play(PlayRequest::Do(line)) => self.type_line(line, viewpoint),
+            request => self.handle_and_wait(request, viewpoint),
         }?;
         if let ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } = &mut response
             && self.replay_pending()
@@ -111,22 +90,30 @@ impl Workspace {
         Ok(response)
     }
 
+    /// Handles `request`. At a goal, time then passes if that can have an effect.
+    fn handle_and_wait(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        match self.player.is_at_goal() {
+            true => self.handle_at_goal(request, viewpoint),
+            false => self.handle(request, viewpoint),
+        }
+    }
+
     /// Handles and records `request` without adding automatic steps, as needed to replay a link.
     pub fn handle(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
-        self.prepare_to_watch(&request)?;
         let past = self.past();
-        let is_incident = self.player.open_incident().is_some();
-        let response = if is_incident {
-            self.execute_in_incident(&request, viewpoint)?
-        } else if self.player.lesson().is_level() {
-            self.execute_in_level(&request, viewpoint)?
-        } else {
-            self.execute(&request, viewpoint)?
+        let response = match self.activity {
+            Activity::Served(_) => return self.handle_served(&request, viewpoint),
+            Activity::Incident if self.player.open_incident().is_some() => {
+                return self.handle_in_incident(request, viewpoint);
+            }
+            Activity::Level { .. } => self.execute_in_level(&request, viewpoint)?,
+            Activity::Lesson
+            | Activity::Recording(_)
+            | Activity::Incident
+            | Activity::Sandbox(_) => self.execute(&request, viewpoint)?,
         };
-        match request {
-            RunRequest::Play(request) if is_incident => self.actions.record_in_incident(request),
-            RunRequest::Play(request) if self.watch.is_none() => self.actions.record(request, past),
-            RunRequest::Play(_) | RunRequest::Cursor(_) | RunRequest::Query(_) => {}
+        if let RunRequest::Play(request) = request {
+            self.actions.record(request, past);
         }
         Ok(response)
     }

@@ -3,7 +3,7 @@
 use hashslot_lesson::{Observation, Refusal, refusal};
 use hashslot_sim::step::{Line, Step};
 
-use super::Workspace;
+use super::{Activity, Workspace};
 use crate::request::{LessonRequest, PlayRequest};
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
@@ -15,7 +15,7 @@ impl Workspace {
             PlayRequest::Do(line) => return self.do_line(line.parsed.clone()?, viewpoint),
             PlayRequest::Incident(request) => return self.on_incident(*request, viewpoint),
             PlayRequest::Elapse(span) => return self.elapse(*span, viewpoint),
-            PlayRequest::Level(_) => {
+            PlayRequest::Level(_) | PlayRequest::HoldTask | PlayRequest::ReleaseTask => {
                 return Err(refusal!("this cannot be asked of an open lesson"));
             }
             PlayRequest::Try(lines) => {
@@ -41,7 +41,9 @@ impl Workspace {
             PlayRequest::Drop(branch) => {
                 self.player.delete_branch(*branch)?;
                 self.milestones.remove(*branch);
-                self.logs.clear();
+                if let Activity::Sandbox(sandbox) = &mut self.activity {
+                    sandbox.logs.clear();
+                }
                 self.show_present();
             }
         }
@@ -91,7 +93,7 @@ impl Workspace {
             }
         }
         let output = self.player.execute(&line)?;
-        if let (Some(queries), Line::Ask(_)) = (&mut self.queries, &line) {
+        if let (Activity::Recording(queries), Line::Ask(_)) = (&mut self.activity, &line) {
             queries.add(line, self.player.session().branch());
         }
         let cli_at = self.cli_at();

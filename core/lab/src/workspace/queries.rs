@@ -17,6 +17,10 @@ impl Workspace {
     pub(super) fn query(&self, request: &QueryRequest, viewpoint: &Viewpoint) -> LabResult {
         match request {
             QueryRequest::Inspect(request) => self.inspect(request, viewpoint),
+            QueryRequest::Steps { what, new_node } => {
+                let steps = self.steps_of(what, new_node.and_then(Port::new))?;
+                Ok(ResponseKind::Steps(steps.iter().map(ToString::to_string).collect()))
+            }
             QueryRequest::Link if self.opened.embedded_bytes() > share_link::EMBEDDED_MAX => {
                 Err(refusal!("this run is too long for a link: share the file that it came from"))
             }

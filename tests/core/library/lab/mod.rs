@@ -5,6 +5,7 @@ mod challenge_rules;
 mod clients;
 mod event_filter;
 mod faults;
+mod gestures;
 mod goals;
 mod hostile;
 mod lessons;

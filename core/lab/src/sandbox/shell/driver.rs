@@ -2,6 +2,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::Refusal;
+use hashslot_lesson::reader::{note_on_ids, with_ids_for_ports};
 use hashslot_message::Message;
 use hashslot_sim::World;
 use hashslot_sim::condition::Condition;
@@ -21,6 +22,10 @@ const GOSSIP_PAUSE: SimDuration = SimDuration::from_secs(5);
 pub trait Driver {
     /// The world in which the next line runs.
     fn world(&self) -> &World;
+    /// Whether this terminal follows the lines of a guide.
+    fn has_shell(&self) -> bool {
+        true
+    }
     /// Runs a line, and prints its output.
     fn run(&mut self, line: Line) -> Result<(), Refusal>;
     /// Runs a step without its events, on a terminal that prints them.
@@ -70,7 +75,7 @@ impl Guide {
         if let Some(note) = redis_cli::missing_password(driver.world(), &call) {
             driver.note(note);
         }
-        driver.run(Line::Step(Step::RedisCli(call)))
+        run_typed(driver, Line::Step(Step::RedisCli(call)))
     }
 
     pub(super) fn perform(
@@ -81,7 +86,7 @@ impl Guide {
         for operation in plan {
             match operation {
                 Operation::Run(Line::Step(Step::RedisCli(call))) => self.call(call, driver)?,
-                Operation::Run(line) => driver.run(line)?,
+                Operation::Run(line) => run_typed(driver, line)?,
                 Operation::Prepare(step) => {
                     driver.print(format!("# {step}"));
                     driver.run(Line::Step(step))?;
@@ -107,6 +112,17 @@ impl Guide {
         }
         Ok(())
     }
+}
+
+/// Runs a line with the user's own words, in which a port can stand for an id.
+pub(super) fn run_typed(driver: &mut impl Driver, line: Line) -> Result<(), Refusal> {
+    if let Line::Step(step) = &line
+        && let Some(step) = with_ids_for_ports(step, driver.world())
+    {
+        driver.note(note_on_ids());
+        return driver.run(Line::Step(step));
+    }
+    driver.run(line)
 }
 
 /// Lets `redis-cli --cluster` finish and its news spread, before the next command of a list.

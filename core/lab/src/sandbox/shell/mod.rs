@@ -12,7 +12,6 @@ mod redis_cli;
 mod run;
 mod sample;
 mod server;
-mod workspace;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
@@ -28,8 +27,8 @@ use hashslot_sim::step::{CliCall, Line, Port, Step};
 
 pub use driver::Driver;
 use pasted::PastedConfig;
+pub(crate) use pasted::is_directive;
 use server::ServerArguments;
-pub(crate) use workspace::refuse_shell_line;
 
 const SLEEP_MAX: SimDuration = SimDuration::from_secs(10);
 
@@ -96,7 +95,7 @@ impl Guide {
             return Some(plan.and_then(|plan| self.perform(plan, driver)));
         }
         if let Some(call) = self.at_prompt(line, driver.world()) {
-            return Some(driver.run(Line::Step(Step::RedisCli(call))));
+            return Some(driver::run_typed(driver, Line::Step(Step::RedisCli(call))));
         }
         if let Some((call, container)) = self.plain_call(line) {
             return Some(self.carry_out(driver, |guide, world| {
