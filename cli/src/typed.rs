@@ -1,23 +1,6 @@
-//! Steps as they are typed or pasted at a terminal.
+//! Lines that a backslash continues, as they are typed or pasted at a terminal.
 
-use hashslot_core::base::TextError;
-use hashslot_core::sim::World;
-use hashslot_core::sim::step::{Line, Step, Verb};
-
-/// Parses a line whose `$ ` may be omitted. While redis-cli asks a question, a line without a
-/// prompt or a verb is the answer.
-pub fn parse(text: &str, world: &World) -> Result<Line, TextError> {
-    match world.is_asked_by_redis_cli() && !is_meant_as_step(text) {
-        true => Ok(Line::Step(Step::Answer(text.to_owned()))),
-        false => Line::parse_bare(text),
-    }
-}
-
-/// Returns whether a line begins with a prompt or a verb.
-pub fn is_meant_as_step(text: &str) -> bool {
-    let first = text.split_whitespace().next();
-    Line::has_prompt(text) || first.and_then(Verb::named).is_some()
-}
+use hashslot_core::sim::step::Line;
 
 /// Returns whether a line ends with a backslash that is not part of a Redis command or a comment.
 pub fn is_continued(text: &str) -> bool {

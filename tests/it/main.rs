@@ -34,3 +34,4 @@ mod serve;
 mod shell;
 mod shell_reader;
 mod trust;
+mod typed_lines;

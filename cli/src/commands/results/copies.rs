@@ -1,32 +1,16 @@
 //! The teacher's own lessons, against which the lessons in saved labs are checked.
 //!
 //! A saved lab contains its lesson, so a student can change the answer key. Two lessons are
-//! equivalent if they differ only in what cannot change a mark: prose, hints, and the order of
-//! options. Variants and published copies are therefore equivalent to their original.
+//! equivalent if they have the same marking [`Scheme`]. Variants and published copies are
+//! therefore equivalent to their original.
 
 use std::ffi::OsString;
 
 use hashslot::failure::Failure;
 use hashslot::lessons;
 use hashslot::terminal::sanitize;
-use hashslot_core::lesson::{FrontMatter, Lesson};
-use serde_json::{Value, json};
-
-/// The fields of blocks that cannot change a mark.
-const IGNORED: [&str; 12] = [
-    "line",
-    "step_line",
-    "ask",
-    "question",
-    "explanation",
-    "feedback",
-    "never",
-    "counters",
-    "task",
-    "hints",
-    "symptom",
-    "debrief",
-];
+use hashslot_core::lesson::Lesson;
+use hashslot_lesson::format::Scheme;
 
 /// The teacher's lessons.
 #[derive(Default)]
@@ -35,7 +19,7 @@ pub struct Copies(Vec<Original>);
 struct Original {
     lesson: Lesson,
     /// The title and the marking scheme of the lesson and of each variant.
-    versions: Vec<(String, Value)>,
+    versions: Vec<(String, Scheme)>,
 }
 
 /// How a lesson in a saved lab relates to the teacher's lessons.
@@ -59,7 +43,8 @@ impl Copies {
                 let rows = 0..lesson.front.variants.len();
                 let variants = rows.filter_map(|row| Lesson::parse("", &lesson.variant(row)).ok());
                 let versions = variants.chain([lesson.clone()]);
-                let versions = versions.map(|it| (it.front.title.clone(), scheme(&it))).collect();
+                let versions =
+                    versions.map(|it| (it.front.title.clone(), Scheme::of(&it))).collect();
                 copies.push(Original { lesson, versions });
             }
         }
@@ -72,36 +57,13 @@ impl Copies {
 
     pub fn compare(&self, source: &str) -> Comparison<'_> {
         let Ok(lesson) = Lesson::parse("", source) else { return Comparison::Unknown };
-        let (title, scheme) = (&lesson.front.title, scheme(&lesson));
-        let find = |is_match: &dyn Fn(&(String, Value)) -> bool| {
+        let (title, scheme) = (&lesson.front.title, Scheme::of(&lesson));
+        let find = |is_match: &dyn Fn(&(String, Scheme)) -> bool| {
             self.0.iter().find(|it| it.versions.iter().any(is_match)).map(|it| &it.lesson)
         };
         let equivalent = find(&|it| it.0 == *title && it.1 == scheme);
         let equivalent = equivalent.or_else(|| find(&|it| it.1 == scheme));
         let changed = || find(&|it| it.0 == *title).map(Comparison::Changed);
         equivalent.map(Comparison::Equivalent).or_else(changed).unwrap_or(Comparison::Unknown)
-    }
-}
-
-/// Returns everything in a lesson that can change a mark.
-fn scheme(lesson: &Lesson) -> Value {
-    let FrontMatter { version, broken_rule, cluster, config, variants, .. } = &lesson.front;
-    let blocks: Vec<_> = lesson.blocks.iter().filter(|block| !block.is_text()).collect();
-    let mut scheme = json!([version, broken_rule, cluster, config, variants, blocks]);
-    normalize(&mut scheme);
-    scheme
-}
-
-fn normalize(value: &mut Value) {
-    match value {
-        Value::Array(items) => items.iter_mut().for_each(normalize),
-        Value::Object(fields) => {
-            fields.retain(|name, _| !IGNORED.contains(&name.as_str()));
-            fields.values_mut().for_each(normalize);
-            if let Some(Value::Array(options)) = fields.get_mut("options") {
-                options.sort_by_cached_key(Value::to_string);
-            }
-        }
-        _ => {}
     }
 }

@@ -3,7 +3,10 @@
 //! In non-interactive mode, the solution is shown.
 
 use hashslot::failure::Failure;
-use hashslot_core::lesson::{Goal, Observation, RunnerRequest};
+use hashslot_core::base::SimDuration;
+use hashslot_core::lab::Check;
+use hashslot_core::lesson::{ConditionKind, Goal, GoalCondition, Observation, RunnerRequest};
+use hashslot_lesson::judge::checklist::Wording;
 
 use super::item::{GoalVerdict, Item, Prose, Task};
 use super::learner::UserInput;
@@ -17,6 +20,12 @@ impl Play {
             task: Prose(goal.task.clone()),
             tools: goal.tools.iter().map(ToString::to_string).collect(),
             budget: goal.budget.most,
+            par: goal.par(),
+            checklist: goal
+                .wanted
+                .iter()
+                .map(|wanted| line_of(goal, wanted, Check::Open))
+                .collect(),
             hints: goal.hints.iter().cloned().map(Prose).collect(),
         }))?;
         if !self.learner.is_interactive() {
@@ -40,9 +49,32 @@ impl Play {
                     self.player.back_to_lesson();
                     self.screen.say("The goal begins again.")?;
                 }
-                UserInput::Text(text) => self.do_line(&text)?,
+                UserInput::Text(text) => {
+                    self.do_line(&text)?;
+                    self.show_progress(goal)?;
+                }
                 UserInput::Numbers(_) => self.screen.say("Type a step, as in $ run 5s")?,
             }
+        }
+        Ok(())
+    }
+
+    /// Shows what an open goal still needs, and the author's note on the attempt.
+    fn show_progress(&mut self, goal: &Goal) -> Result<(), Failure> {
+        let state = self.player.state();
+        if !matches!(state.ask, RunnerRequest::Goal { .. }) {
+            return Ok(());
+        }
+
+        for (wanted, &check) in goal.wanted.iter().zip(&state.checks) {
+            let sign = if check == Check::Met { 'x' } else { ' ' };
+            self.screen.say(&format!("[{sign}] {}", line_of(goal, wanted, check)))?;
+        }
+        if let Some((_, note)) = state.note.and_then(|note| goal.notes.get(note)) {
+            self.screen.say(&note.plain_text())?;
+        }
+        if state.is_out_of_steps || state.checks.iter().any(|check| check.is_lost()) {
+            self.screen.say("This try cannot reach the goal any more. Type `again`.")?;
         }
         Ok(())
     }
@@ -54,7 +86,7 @@ impl Play {
         let (mut solution, mut events) = (Vec::new(), Vec::new());
         if stars != Some(3) {
             self.respond(Observation::WhatIf(0))?;
-            solution = goal.solution.iter().map(|counter| counter.step.to_string()).collect();
+            solution = goal.moves.iter().map(|written| written.what.to_string()).collect();
             events = self.events_of(self.player.session().branch());
             events.retain(|event| event.is_moment);
             self.player.back_to_lesson();
@@ -64,6 +96,24 @@ impl Play {
         self.screen.show(&Item::GoalVerdict(GoalVerdict { spent, stars, solution, events }))?;
         self.wait("Press Enter to continue:")?;
         self.acknowledge()
+    }
+}
+
+/// One line of the checklist.
+fn line_of(goal: &Goal, wanted: &GoalCondition, check: Check) -> String {
+    let wording = Wording::in_goal(goal, wanted, check);
+    let sentence = match (&wanted.label, check) {
+        (None, _) => wording.sentence().english(),
+        (Some(label), Check::Counted(count) | Check::Exceeded(count)) => {
+            format!("{} (now {count})", label.plain_text().trim_end())
+        }
+        (Some(label), _) => label.plain_text().trim_end().to_owned(),
+    };
+    match wanted.what {
+        ConditionKind::State { held, .. } if held > SimDuration::ZERO => {
+            format!("{sentence}, for {held}")
+        }
+        _ => sentence,
     }
 }
 

@@ -11,7 +11,6 @@ use hashslot_lesson::transcript::refusal_line;
 use super::item::{Item, Prose, Question};
 use super::learner::UserInput;
 use super::play::Play;
-use crate::typed;
 
 const HOW: &str = "Type commands, as in 7000> CLUSTER NODES. `help` lists your tools, `hint` \
     gives a hint, `done` says that it is repaired, and `give up` shows the cause.";
@@ -169,10 +168,10 @@ impl Play {
 
     /// Runs a typed line and shows its output, but not the events that it causes.
     fn operate(&mut self, text: &str) -> Result<(), Failure> {
-        let line = typed::parse(text, self.player.session().world());
-        let done = line.and_then(|line| self.player.do_line(&line.to_string()));
-        let lines =
-            done.unwrap_or_else(|it| vec![refusal_line(format!("{}; {}", it.message, it.help))]);
+        let lines = match self.read_typed(text)? {
+            Ok(input) => self.play_input(&input),
+            Err(refusal) => vec![refusal_line(refusal)],
+        };
         Ok(self.screen.show(&Item::Printed { lines })?)
     }
 

@@ -212,6 +212,10 @@ pub struct Task {
     pub tools: Vec<String>,
     /// Maximum number of steps that use tools.
     pub budget: u32,
+    /// The most steps that earn three stars.
+    pub par: u32,
+    /// The conditions, in words.
+    pub checklist: Vec<String>,
     pub hints: Vec<Prose>,
 }
 

@@ -6,6 +6,7 @@
 mod challenge;
 mod goals;
 mod incident;
+mod input;
 mod item;
 mod learner;
 mod play;

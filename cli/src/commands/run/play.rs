@@ -14,12 +14,11 @@ use hashslot_core::lesson::{
     Block, Lesson, Look, LookTarget, Observation, Prose as Text, RunnerRequest,
 };
 use hashslot_core::sim::step::Query;
-use hashslot_lesson::transcript::refusal_line;
 
 use super::item::{Event, Item, Prose};
 use super::learner::{Learner, UserInput};
 use super::screen::Screen;
-use crate::{event_text, typed};
+use crate::event_text;
 
 /// How many events `look events` shows.
 const EVENTS_SHOWN: u32 = 8;
@@ -227,21 +226,6 @@ impl Play {
             }
             input => input,
         })
-    }
-
-    /// Runs a script line typed by the user and shows its output.
-    pub(super) fn do_line(&mut self, text: &str) -> Result<(), Failure> {
-        let line = match typed::parse(text, self.player.session().world()) {
-            Ok(line) => line,
-            Err(error) => return Ok(self.screen.say(&format!("{error}"))?),
-        };
-        let from = self.player.session().position();
-        let lines = match self.player.do_line(&line.to_string()) {
-            Ok(lines) => lines,
-            Err(error) => vec![refusal_line(format!("{}; {}", error.message, error.help))],
-        };
-        self.show_events(from)?;
-        Ok(self.screen.show(&Item::Printed { lines })?)
     }
 
     /// Returns to the lesson's branch, if the user is on a branch of their own.

@@ -334,8 +334,13 @@ impl Text<'_> {
 
     fn goal(&self, task: &Task) -> Vec<String> {
         let mut lines = prose::paragraph(&task.task.0, self.terminal, "Goal: ", "      ");
+        lines.extend(task.checklist.iter().map(|line| format!("      [ ] {}", sanitize(line))));
         let times = counted(task.budget as usize, "time", "times");
-        let tools = format!("      with {}, at most {times}", task.tools.join(", "));
+        let tools = format!(
+            "      with {}, at most {times}; three stars for {} or fewer",
+            task.tools.join(", "),
+            task.par
+        );
         lines.push(self.terminal.paint(Style::Dim, &sanitize(&tools)));
         with_blank_line(lines)
     }

@@ -9,7 +9,6 @@ use hashslot_lesson::transcript::refusal_line;
 use super::item::{Item, Prose};
 use super::learner::UserInput;
 use super::play::Play;
-use crate::typed;
 
 /// The lines of a gesture's output that are shown. A reshard has lines and events for each slot.
 const GESTURE_LINES_MAX: usize = 40;
@@ -60,13 +59,7 @@ impl Play {
                 return Ok(self.screen.show(&Item::Printed { lines })?);
             }
             _ => {
-                match Move::parse(text) {
-                    Ok(what) => self.do_move(&what)?,
-                    Err(_) if typed::parse(text, self.player.session().world()).is_ok() => {
-                        self.do_line(text)?
-                    }
-                    Err(error) => return Ok(self.screen.say(&error.to_string())?),
-                }
+                self.do_line(text)?;
                 let Some((task, note)) = self.player.task().zip(self.player.task_note()) else {
                     return Ok(());
                 };
@@ -76,7 +69,7 @@ impl Play {
         Ok(self.screen.say(&said)?)
     }
 
-    fn do_move(&mut self, what: &Move) -> Result<(), Failure> {
+    pub(super) fn do_move(&mut self, what: &Move) -> Result<(), Failure> {
         let from = self.player.session().position();
         let mut lines = self.player.play_move(what).unwrap_or_else(|why| vec![refusal_line(why)]);
         if matches!(what, Move::Gesture(_)) && lines.len() > GESTURE_LINES_MAX {

@@ -5,12 +5,10 @@
 
 use std::net::SocketAddrV4;
 
-use hashslot_core::base::TextError;
-use hashslot_core::node;
 use hashslot_core::sim::World;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::redis_cli::{Mode, Status};
-use hashslot_core::sim::step::{CliCall, ClientName, Line, Port};
+use hashslot_core::sim::step::{CliCall, ClientName, Port};
 
 /// The call of redis-cli whose prompt the user is at.
 pub struct Attached {
@@ -42,18 +40,6 @@ impl Attached {
         }
     }
 
-    /// Parses a Redis command for this client.
-    pub fn command(&self, text: &str) -> Result<Line, TextError> {
-        let prompt = match &self.client {
-            ClientName::Node(port) => format!("{port}> "),
-            ClientName::Cli | ClientName::Named(_) => "> ".to_owned(),
-        };
-        Line::parse(&format!("{prompt}{text}")).map_err(|mut error| {
-            error.column = error.column.saturating_sub(prompt.len()).max(1);
-            error
-        })
-    }
-
     /// Returns the same call for another node; `None` if there was no call.
     pub fn call_at(&self, port: Port) -> Option<CliCall> {
         let mut call = self.call.clone()?;
@@ -73,10 +59,4 @@ impl Attached {
 /// Returns whether the most recently used redis-cli has ended without an error.
 pub fn has_succeeded(world: &World) -> bool {
     world.redis_clis().next().is_some_and(|(_, process)| process.status() == Status::Exited(0))
-}
-
-/// Returns whether `word` is the name of a Redis command, or of a container of subcommands.
-pub fn is_command_name(word: &str) -> bool {
-    let name_of = |name: &'static str| name.split('|').next().unwrap_or(name);
-    node::all_specs().any(|spec| name_of(spec.name).eq_ignore_ascii_case(word))
 }

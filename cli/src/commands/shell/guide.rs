@@ -1,11 +1,14 @@
-//! Connects the lines of a guide to the REPL.
+//! Connects the core's reader to the REPL, which runs the steps of shell lines for it.
 
 use hashslot::terminal::sanitize;
-use hashslot_core::base::SimDuration;
+use hashslot_core::base::{SimDuration, TextError};
 use hashslot_core::sim::World;
-use hashslot_core::sim::step::{Line, Step};
-use hashslot_lab::shell_line::Driver;
+use hashslot_core::sim::step::{ClientName, Line, Step};
+use hashslot_lab::shell_line::{Driver, ReadLine};
 use hashslot_lesson::Refusal;
+use hashslot_lesson::format::Move;
+use hashslot_lesson::level::Operator;
+use hashslot_lesson::reader::Input;
 use hashslot_lesson::transcript::Output;
 use hashslot_message::{English, Message};
 
@@ -22,22 +25,53 @@ struct ReplDriver<'a> {
     output: Output,
 }
 
-/// Follows a line of a guide; `None` for any other line.
-pub fn follow(repl: &mut Repl, line: &str) -> Option<LineOutput> {
-    let mut guide = std::mem::take(&mut repl.guide);
-    let mut driver = ReplDriver { repl, output: Vec::new().into() };
-    let result = guide.follow(line, &mut driver);
-    let Output { mut lines, refusal: printed } = driver.output;
-    repl.guide = guide;
+/// What the reader has left for the REPL to do.
+pub enum Read {
+    /// The line was a shell line, and has run.
+    Done(LineOutput),
+    /// The line's meaning or its syntax error, with the notes that come before its output.
+    Pending(Result<Input, TextError>, Vec<String>),
+}
 
-    let Some(refusal) = result?.err().filter(|_| printed.is_none()) else {
-        return Some(LineOutput::of(lines));
+/// Reads a line. A Redis command without a prompt is sent by `client`.
+pub fn read(repl: &mut Repl, line: &str, client: Option<&ClientName>) -> Read {
+    let mut reader = std::mem::take(&mut repl.reader);
+    let mut driver = ReplDriver { repl, output: Vec::new().into() };
+    let read = reader.read(line, client, &mut driver);
+    let output = driver.output;
+    repl.reader = reader;
+
+    match read {
+        ReadLine::Followed(result) => Read::Done(with_advice(output, result)),
+        ReadLine::Input(input) => Read::Pending(Ok(input), output.lines),
+        ReadLine::Invalid(error) => Read::Pending(Err(error), output.lines),
+    }
+}
+
+/// Runs the steps of a gesture, each below its line.
+pub fn play_move(repl: &mut Repl, what: &Move) -> LineOutput {
+    let steps = Operator::of(repl.session.world()).steps_of(what);
+    let mut driver = ReplDriver { repl, output: Vec::new().into() };
+    let result = steps.and_then(|steps| {
+        steps.into_iter().try_for_each(|step| {
+            driver.print(format!("# {step}"));
+            driver.run(Line::Step(step))
+        })
+    });
+    with_advice(driver.output, result)
+}
+
+/// Adds the reason for a refusal, unless the output has it already.
+fn with_advice(output: Output, result: Result<(), Refusal>) -> LineOutput {
+    let Output { mut lines, refusal: printed } = output;
+    let Some(refusal) = result.err().filter(|_| printed.is_none()) else {
+        return LineOutput::of(lines);
     };
     let advice = sanitize(&refusal.message().render(&English));
     lines.push(format!("error: {advice}"));
     let named = BUTTONS.iter().filter(|(button, _)| advice.contains(button));
     lines.extend(named.map(|(_, counterpart)| format!("  {counterpart}")));
-    Some(LineOutput { lines, status: LineStatus::Failed })
+    LineOutput { lines, status: LineStatus::Failed }
 }
 
 impl Driver for ReplDriver<'_> {

@@ -8,13 +8,15 @@ use hashslot_core::node::Config;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::session::Session;
 use hashslot_core::sim::step::{ClientName, Line, Port, Query, Step, VERBS};
-use hashslot_lab::shell_line::{Guide, command_of};
+use hashslot_lab::shell_line::{Reader, command_of};
+use hashslot_lesson::format::is_command_name;
+use hashslot_lesson::reader::{Addressee, Input};
 use hashslot_lesson::transcript::{self, Output};
 
-use super::attached::{Attached, has_succeeded, is_command_name};
+use super::attached::{Attached, has_succeeded};
 use super::builtins::{self, BUILTINS};
-use super::guide;
-use crate::{event_text, typed};
+use super::guide::{self, Read};
+use crate::event_text;
 
 /// How long the cluster runs after `redis-cli --cluster` has changed it. A new master waits at
 /// most this long before it serves.
@@ -22,7 +24,7 @@ const GOSSIP_PAUSE: SimDuration = SimDuration::from_secs(5);
 
 pub struct Repl {
     pub session: Session,
-    pub guide: Guide,
+    pub reader: Reader,
     /// The redis-cli that gets the commands without a prompt.
     attached: Option<Attached>,
     /// The run that the last `why` has described.
@@ -63,7 +65,7 @@ impl LineOutput {
 
 impl Repl {
     pub fn new(session: Session) -> Repl {
-        Repl { session, guide: Guide::default(), attached: None, rerun: None }
+        Repl { session, reader: Reader::default(), attached: None, rerun: None }
     }
 
     /// Evaluates a line. Blank lines and comments are ignored.
@@ -72,37 +74,49 @@ impl Repl {
         if line.is_empty() || line.starts_with('#') && command_of(line).is_none() {
             return LineOutput::of(Vec::new());
         }
-        if self.leaves_redis_cli(line) || line == "exit" && self.guide.leave_container() {
+        if self.leaves_redis_cli(line) || line == "exit" && self.reader.guide.leave_container() {
             self.attached = None;
             return LineOutput::of(Vec::new());
         }
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let is_redis_save = self.attached.is_some() && line == "save"
-            || first == "save" && self.guide.has_open_file() && !rest.contains(char::is_alphabetic);
+            || first == "save"
+                && self.reader.guide.has_open_file()
+                && !rest.contains(char::is_alphabetic);
         if let Some(word) = BUILTINS.iter().find(|word| word.name == first && !is_redis_save) {
             return (word.run)(self, rest.trim());
         }
-        if let Some(output) = guide::follow(self, line) {
-            return output;
-        }
 
-        let parsed = match (typed::parse(line, self.session.world()), &self.attached) {
-            (Err(_), Some(attached)) if is_command_name(first) => attached.command(line),
-            (parsed, _) => parsed,
+        // Any other word is more likely a mistyped verb than a command that Redis does not know.
+        let client =
+            self.attached.as_ref().map(Attached::client).filter(|_| is_command_name(first));
+        let (input, notes) = match guide::read(self, line, client.as_ref()) {
+            Read::Done(output) => return output,
+            Read::Pending(input, notes) => (input, notes),
         };
-        match parsed {
-            Ok(Line::Step(Step::Command { client: ClientName::Node(port), args, ids }))
-                if Line::is_of_redis_cli(line) =>
+        let mut output = match input {
+            Ok(Input::Line(read)) => self.do_read_line(read, Line::is_of_redis_cli(line)),
+            Ok(Input::Move(what)) => guide::play_move(self, &what),
+            Err(error) => wrong_line(line, first, error),
+        };
+        output.lines.splice(..0, notes);
+        output
+    }
+
+    /// `has_cli_prompt` tells whether the line was pasted with a prompt such as `127.0.0.1:7000>`.
+    fn do_read_line(&mut self, line: Line, has_cli_prompt: bool) -> LineOutput {
+        match line {
+            Line::Step(Step::Command { client: ClientName::Node(port), args, ids })
+                if has_cli_prompt =>
             {
                 let client = self.attach_to(port);
                 self.do_step(&Line::Step(Step::Command { client, args, ids }))
             }
-            Ok(Line::Step(step @ (Step::RedisCli(_) | Step::Answer(_)))) => {
+            Line::Step(step @ (Step::RedisCli(_) | Step::Answer(_))) => {
                 LineOutput::of(self.do_redis_cli(step).lines)
             }
-            Ok(Line::Ask(Query::Why(node))) => self.why(node),
-            Ok(step) => self.do_step(&step),
-            Err(error) => wrong_line(line, first, error),
+            Line::Ask(Query::Why(node)) => self.why(node),
+            step => self.do_step(&step),
         }
     }
 
@@ -244,7 +258,7 @@ fn rerun_hint(experiment: &Experiment) -> String {
 
 /// Formats a parse error, with carets under the offending text.
 fn wrong_line(line: &str, first: &str, mut error: TextError) -> LineOutput {
-    if !typed::is_meant_as_step(line) && error.column == 1 {
+    if Addressee::of(line, false) == Addressee::Prompt && error.column == 1 {
         error.help = unknown_word_help(line, first);
     }
     let marks = "^".repeat(error.length.max(1));

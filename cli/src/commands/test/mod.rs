@@ -25,6 +25,7 @@ use hashslot::{file, profile};
 use hashslot_core::base::Document;
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
+use hashslot_lesson::checks::Effort;
 
 use crate::errln;
 use diff::Change;
@@ -94,7 +95,7 @@ pub struct TestArgs {
     #[arg(long, value_name = "N", conflicts_with = "update",
         value_parser = clap::value_parser!(u64).range(1..=10_000))]
     seeds: Option<u64>,
-    /// Look for solutions of goals that cost less than those in the lessons, which takes minutes
+    /// Look for cheaper solutions of goals, and attack each exercise in full, which takes minutes
     #[arg(long, conflicts_with_all = ["update", "on", "seed", "seeds"])]
     search: bool,
     /// Print one JSON object per line
@@ -252,7 +253,7 @@ fn with_search(found: &LessonSource, args: &TestArgs) -> Tested {
     let player = Player::test(Arc::clone(&lesson));
     let cheaper = Player::search(Arc::clone(&lesson), TRIES_MAX);
     let outcome = Outcome::of(&lesson, &[player.findings(), &cheaper].concat(), args.strict);
-    Tested { outcome, warnings: player.warnings() }
+    Tested { outcome, warnings: player.warnings_with(Some(Effort::Thorough)) }
 }
 
 /// Runs a lesson and rewrites the expected output in its file, keeping the file's encoding.

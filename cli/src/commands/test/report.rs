@@ -10,6 +10,7 @@ use hashslot::plural::counted;
 use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Finding, Lesson, render_all};
+use hashslot_lesson::checks::Effort;
 use serde::Serialize;
 
 use super::diff::{Change, ChangeKind};
@@ -35,8 +36,13 @@ pub struct Tested {
 
 impl Tested {
     pub fn of(player: &Player, is_strict: bool) -> Tested {
+        Tested::with_attack(player, is_strict, Some(Effort::Quick))
+    }
+
+    /// Attacks the exercises with this `effort`, or not at all.
+    pub fn with_attack(player: &Player, is_strict: bool, effort: Option<Effort>) -> Tested {
         let outcome = Outcome::of(player.lesson(), player.findings(), is_strict);
-        Tested { outcome, warnings: player.warnings() }
+        Tested { outcome, warnings: player.warnings_with(effort) }
     }
 
     /// The result for a lesson that does not parse.

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hashslot::parallel;
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson};
+use hashslot_lesson::checks::Effort;
 use hashslot_pages::live_figure_mistakes;
 
 use super::report::{Outcome, Tested};
@@ -19,7 +20,11 @@ pub fn own_and_others(lesson: &Lesson, count: u64) -> Vec<u64> {
 /// Tests a lesson with each seed, in parallel. On failure, returns the errors of the lowest failing
 /// seed and lists all failing seeds.
 pub fn play(lesson: &Arc<Lesson>, seeds: &[u64], is_strict: bool) -> Tested {
-    let play = |&seed: &u64| (seed, test(lesson, seed, is_strict));
+    let play = |&seed: &u64| {
+        // One attack is enough: it would take many times as long as each run.
+        let effort = (seeds.first() == Some(&seed)).then_some(Effort::Quick);
+        (seed, test(lesson, seed, is_strict, effort))
+    };
     let runs = parallel::map(seeds, parallel::processors(), play);
     let warnings = distinct_warnings(&runs);
     let outcomes = runs.into_iter().map(|(seed, tested)| (seed, tested.outcome)).collect();
@@ -63,13 +68,13 @@ fn combined(outcomes: Vec<(u64, Outcome)>, seeds: &[u64]) -> Outcome {
 }
 
 /// Tests a lesson with one seed. The seed of an incident also selects its variant.
-fn test(lesson: &Lesson, seed: u64, is_strict: bool) -> Tested {
+fn test(lesson: &Lesson, seed: u64, is_strict: bool, effort: Option<Effort>) -> Tested {
     let player = match lesson.incident().map(|_| lesson.incident_with_seed(seed)) {
         None => Player::test_with_seed(lesson, seed),
         Some(Ok(variant)) => Player::test(variant.into()),
         Some(Err(mistakes)) => return Tested::broken(mistakes),
     };
-    let mut tested = Tested::of(&player, is_strict);
+    let mut tested = Tested::with_attack(&player, is_strict, effort);
 
     let figures = live_figure_mistakes(lesson, Some(seed));
     if !figures.is_empty() {

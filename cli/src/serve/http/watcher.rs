@@ -1,6 +1,7 @@
 //! The server-side lab of one web app instance that watches the served cluster.
 
 use hashslot_core::lab::{Clock, Lab, Request, RequestKind, Response, ServedStatus};
+use hashslot_core::sim::step::Step;
 use hashslot_lesson::transcript::Output;
 use hashslot_message::{Message, message};
 
@@ -47,8 +48,15 @@ impl Watcher {
                 Lab::watching(now.session, served)
             }
         };
-        let responses = if lab.is_for_served(&request.ask) {
-            let done = self.forward(&request.ask).await?;
+        let steps = match &request.ask {
+            RequestKind::Do { line } => lab.steps_for_served(line),
+            _ => None,
+        };
+        let responses = if steps.is_some() || lab.is_for_served(&request.ask) {
+            let done = match steps {
+                Some(steps) => self.perform(&steps).await?,
+                None => self.forward(&request.ask).await?,
+            };
             self.refresh(&mut lab).await?;
             vec![lab.served_output(request.id, &request.ask, done)]
         } else {
@@ -76,16 +84,30 @@ impl Watcher {
         Ok(())
     }
 
+    /// Executes steps on the served cluster, until one is refused.
+    async fn perform(&self, steps: &[Step]) -> Result<Result<Output, Message>, ThreadEnded> {
+        let mut all = Output::default();
+        for step in steps {
+            let output = match self.control.perform(step.to_string()).await? {
+                Ok(output) => output,
+                Err(refused) => {
+                    let (reason, help) = (refused.error, refused.help);
+                    return Ok(Err(message!("{reason}; {help}", reason, help)));
+                }
+            };
+            all.lines.extend(output.lines);
+            all.refusal = output.refusal;
+            if all.refusal.is_some() {
+                break;
+            }
+        }
+        Ok(Ok(all))
+    }
+
     /// Forwards a request to the served cluster. The inner result holds the output or the reason
     /// for a refusal.
     async fn forward(&self, ask: &RequestKind) -> Result<Result<Output, Message>, ThreadEnded> {
         match ask {
-            RequestKind::Do { line } => {
-                let done = self.control.perform(line.clone()).await?;
-                Ok(done.map_err(|refused| {
-                    message!("{reason}; {help}", reason = refused.error, help = refused.help)
-                }))
-            }
             RequestKind::Clock { speed_percent, paused } => {
                 if speed_percent.is_some_and(|percent| !is_speed(percent)) {
                     return Ok(Err(message!("choose a speed from 0.1 to 1000")));
