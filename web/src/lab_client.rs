@@ -112,14 +112,26 @@ impl LabClient {
     /// Sends an action like [`LabClient::act`], and also passes the response to `on_answer`. A
     /// script line runs at the shown time, or, during playback, at the end of the run.
     pub fn act_then(&self, ask: RequestKind, on_answer: impl FnOnce(&ResponseKind) + 'static) {
-        if self.state.borrow().is_playing && matches!(ask, RequestKind::Do { .. }) {
-            self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
+        if matches!(ask, RequestKind::Do { .. }) {
+            self.skip_playback();
         }
         let model = self.model.clone();
         self.transport.send(ask, move |answer| {
             on_answer(&answer);
             model.dispatch(Action::Acted(answer));
         });
+    }
+
+    /// Fetches the steps of a move, for the time at which they would run.
+    pub fn fetch_steps(&self, ask: RequestKind, on_answer: impl FnOnce(ResponseKind) + 'static) {
+        self.skip_playback();
+        self.fetch(ask, on_answer);
+    }
+
+    fn skip_playback(&self) {
+        if self.state.borrow().is_playing {
+            self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
+        }
     }
 
     /// Sends a request whose response goes only to `on_answer`, not to the model.

@@ -46,6 +46,8 @@ pub struct Attempt {
     /// Whether the learner has taken a step, or has let time pass.
     pub has_begun: bool,
     pub is_out_of_steps: bool,
+    /// The index of the goal's note that applies.
+    pub note: Option<usize>,
     /// Whether the stage is playing the last step.
     pub is_playing: bool,
 }
@@ -77,6 +79,8 @@ pub fn GoalBlock(props: &Props) -> Html {
         false => attempt.map(|attempt| attempt.checks.clone()).unwrap_or_default(),
     };
     let is_won = is_reached && !is_retrying;
+    let note = attempt.filter(|attempt| !attempt.is_playing).and_then(|attempt| attempt.note);
+    let note = note.and_then(|note| props.goal.notes.get(note));
     html! {
         <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label={t!("Goal")}
             ref={card}>
@@ -92,6 +96,7 @@ pub fn GoalBlock(props: &Props) -> Html {
                                 "{spent} of {count} steps used.", spent = attempt.spent) }
                         </span>
                     }
+                    <span class="par">{ gap() }{ par(&props.goal) }</span>
                 </p>
             }
             if *hints > 0 && !is_won {
@@ -100,6 +105,9 @@ pub fn GoalBlock(props: &Props) -> Html {
                         <li>{ inline_md(hint) }</li>
                     }) }
                 </ol>
+            }
+            if let Some((_, note)) = note {
+                <p class="note" role="status">{ inline_md(note) }</p>
             }
             if let Some(setback) = setback {
                 <p class="setback" role="status">{ setback }</p>
@@ -115,8 +123,11 @@ pub fn GoalBlock(props: &Props) -> Html {
 
 /// Whether the menus of the nodes are enough to reach the goal.
 fn needs_no_typing(goal: &Goal) -> bool {
-    let is_in_menu =
-        |tool: &Tool| matches!(tool, Tool::Verb(verb) if MENU_VERBS.contains(&&**verb));
+    let is_in_menu = |tool: &Tool| match tool {
+        Tool::Verb(verb) => MENU_VERBS.contains(&&**verb),
+        Tool::Gesture(_) => true,
+        Tool::Command(_) => false,
+    };
     goal.tools.iter().all(is_in_menu)
         && !goal.wanted.iter().any(|wanted| matches!(wanted.what, ConditionKind::Answer { .. }))
 }
@@ -133,6 +144,11 @@ fn tools(goal: &Goal) -> Html {
     }
 }
 
+/// Announces the stars.
+fn par(goal: &Goal) -> String {
+    tn!(goal.par(), "Three stars for {count} step.", "Three stars for {count} steps or fewer.")
+}
+
 /// A message for an attempt that cannot reach the goal any more; otherwise `None`.
 fn setback(attempt: &Attempt) -> Option<String> {
     if attempt.is_playing {
@@ -140,7 +156,8 @@ fn setback(attempt: &Attempt) -> Option<String> {
     } else if attempt.checks.iter().any(|check| matches!(check, Check::Broken(_))) {
         Some(t!("It did not last long enough. Begin again, and act earlier or differently."))
     } else {
-        attempt.is_out_of_steps.then(|| t!("This did not reach the goal. Try another way."))
+        let has_failed = attempt.is_out_of_steps || attempt.checks.iter().any(|it| it.is_lost());
+        has_failed.then(|| t!("This did not reach the goal. Try another way."))
     }
 }
 
@@ -206,13 +223,14 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
         true => RequestKind::ContinueWithResult,
         false => RequestKind::Continue,
     };
-    let steps = goal.solution.iter().map(|counter| step_row(&counter.step.to_string()));
+    let steps = goal.moves.iter().map(|written| step_row(&written.what.to_string()));
     html! {
         <div class="verdict" role="status">
             if let (Some(spent), Some(stars)) = (spent, stars) {
                 <p>
                     { stars::row(stars as u8) }
                     { achievement(spent, is_retrying) }
+                    if stars < 3 { { gap() }{ par(goal) } }
                 </p>
             } else {
                 <p>{ t!("This is a solution:") }</p>

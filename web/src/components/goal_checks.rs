@@ -1,17 +1,17 @@
-//! The checklist of a goal's conditions. A condition on cluster state is drawn as a small node
-//! card.
+//! The checklist of a goal, in the words of the core. A condition on cluster state is drawn as a
+//! small node card.
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::Check;
 use hashslot_core::lesson::{ConditionKind, Goal, GoalCondition};
-use hashslot_core::sim::condition::{Condition, Opinion};
-use hashslot_core::sim::step::Port;
-use hashslot_message::{Message, message};
+use hashslot_lesson::judge::checklist::Wording;
+use hashslot_message::{Arg, Message, Piece};
 use yew::prelude::*;
 
 use super::mention;
+use super::prose::inline_md;
 use super::stage::duration;
-use crate::locale::{gap, t};
+use crate::locale::{self, gap, t};
 
 /// Renders the conditions of a goal, each with its state in `checks`.
 pub fn checks(goal: &Goal, checks: &[Check]) -> Html {
@@ -19,102 +19,75 @@ pub fn checks(goal: &Goal, checks: &[Check]) -> Html {
         let check = checks.get(index).copied().unwrap_or(Check::Open);
         let (class, sign, spoken) = match check {
             Check::Met => ("met", "\u{2713}", t!("Done:")),
-            Check::Broken(_) => ("broken", "\u{2717}", t!("Failed:")),
-            Check::Open | Check::Holding(_) => ("open", "", t!("Open:")),
-        };
-        let content = match &wanted.what {
-            ConditionKind::State { condition, held } => state(condition, *held, check),
-            ConditionKind::Survives(losses) => {
-                t!("The cluster survives the loss of {losses}.", losses = losses.message()).into()
-            }
-            ConditionKind::Answer { client: None, words, .. }
-                if check != Check::Met && gives_away(goal, words, &wanted.text) =>
-            {
-                let text = wanted.text.replacen(&words[1..].join(" "), "...", 1);
-                html! { <code>{ text }</code> }
-            }
-            ConditionKind::Answer { .. } => html! { <code>{ &wanted.text }</code> },
+            _ if check.is_lost() => ("broken", "\u{2717}", t!("Failed:")),
+            _ => ("open", "", t!("Open:")),
         };
         html! {
             <li {class}>
                 <span class="box" aria-hidden="true">{ sign }</span>
-                <div><span class="unseen">{ spoken }{ " " }</span>{ content }</div>
+                <div>
+                    <span class="unseen">{ spoken }{ " " }</span>
+                    { statement(goal, wanted, check) }
+                    { progress(wanted, check) }
+                </div>
             </li>
         }
     };
     html! { <ul class="checks">{ for goal.wanted.iter().enumerate().map(item) }</ul> }
 }
 
-/// Whether the goal is to find a command that fails, and a condition's `words` are that command.
-fn gives_away(goal: &Goal, words: &[String], condition: &str) -> bool {
-    let [only] = &goal.solution[..] else { return false };
-    let is_solution = words.len() > 1 && only.step.to_string().ends_with(&words.join(" "));
-    is_solution && condition.contains("(error)")
-}
-
-fn state(condition: &Condition, held: SimDuration, check: Check) -> Html {
-    let (title, row) = target(condition);
-    let lasted = match check {
-        Check::Holding(lasted) | Check::Broken(lasted) => lasted,
-        Check::Met => held,
-        Check::Open => SimDuration::ZERO,
+fn statement(goal: &Goal, wanted: &GoalCondition, check: Check) -> Html {
+    let Wording { title, detail, is_card } = Wording::in_goal(goal, wanted, check);
+    let remark = |detail: &Message| {
+        html! { <span class="remark">{ " " }{ with_code(detail) }</span> }
     };
-    let progress = t!("{lasted} of {needed}", lasted = duration(lasted), needed = duration(held));
-    html! {
-        <>
+    match &wanted.label {
+        // The author's words replace ours, but not the present value of a count.
+        Some(label) => {
+            let value = detail.as_ref().filter(|_| matches!(wanted.what, ConditionKind::Count(_)));
+            html! { <><span>{ inline_md(label) }</span>{ for value.map(remark) }</> }
+        }
+        None if is_card => html! {
             <span class="target">
                 <b>{ mention::message(&title) }{ gap() }</b>
-                if let Some(row) = &row { <span>{ mention::message(row) }</span> }
+                if let Some(row) = &detail { <span>{ mention::message(row) }</span> }
             </span>
-            if held > SimDuration::ZERO {
-                <span class="lasted">
-                    <progress max={held.millis().to_string()} value={lasted.millis().to_string()}
-                        aria-label={t!("Time for which it has lasted")} />
-                    { progress }
-                </span>
-            }
-        </>
+        },
+        None => {
+            html! { <><span>{ with_code(&title) }</span>{ for detail.as_ref().map(remark) }</> }
+        }
     }
 }
 
-/// The labels of the card that illustrates a condition: a title that names the node, and one row.
-fn target(condition: &Condition) -> (Message, Option<Message>) {
-    let (node, row) = match *condition {
-        Condition::IsMaster(node) => return (message!("{node} is master", node), None),
-        Condition::IsReplica { node, of } => {
-            let row = of.map(|master| message!("of {master}", master));
-            return (message!("{node} is replica", node), row);
-        }
-        Condition::Linked { replica: node, master } => {
-            let row = message!("in sync with {master}", master);
-            return (message!("{node} is replica", node), Some(row));
-        }
-        Condition::IsLoading(node) => return (message!("{node} is loading", node), None),
-        Condition::Settled => return (message!("All nodes agree"), None),
-        Condition::Knows { by, of: peer } => (by, message!("knows {peer}", peer)),
-        Condition::Sees { by, of: peer, what } => (by, sees(peer, what)),
-        Condition::SeesOwner { by, owner, slot } => {
-            (by, message!("knows that {owner} owns slot {slot}", owner, slot))
-        }
-        Condition::NoOtherOwner { owner, slot } => {
-            (owner, message!("stays the only owner of slot {slot}", slot))
-        }
-        Condition::ClusterOk(node) => (node, message!("serves keys: cluster ok")),
-        Condition::ClusterFail(node) => (node, message!("refuses keys: cluster down")),
-        Condition::Moves { source, slot } => (source, message!("is moving slot {slot}", slot)),
+/// Renders a message with its nodes coloured, and its commands and replies as code.
+fn with_code(message: &Message) -> Html {
+    let locale = locale::current();
+    let part = |piece| match piece {
+        Piece::Text(text) => Html::from(text),
+        Piece::Arg(_, Arg::Message(phrase)) => with_code(phrase),
+        Piece::Arg(_, code @ Arg::Verbatim(_)) => html! { <code>{ code.render(locale) }</code> },
+        Piece::Arg(_, node @ Arg::Node(_)) => mention::words(&node.render(locale)),
+        Piece::Arg(_, other) => Html::from(other.render(locale)),
     };
-    (message!("{node}", node), Some(row))
+    message.pieces(locale).into_iter().map(part).collect()
 }
 
-fn sees(peer: Port, opinion: Opinion) -> Message {
-    let flag = match opinion {
-        Opinion::Ok => return message!("sees {peer} as fine", peer),
-        Opinion::Master => return message!("sees {peer} as a master", peer),
-        Opinion::Replica => return message!("sees {peer} as a replica", peer),
-        Opinion::Pfail => "PFAIL",
-        Opinion::Fail => "FAIL",
-        Opinion::Sdown => "SDOWN",
-        Opinion::Odown => "ODOWN",
+/// Renders how long a state has lasted, if it must last.
+fn progress(wanted: &GoalCondition, check: Check) -> Html {
+    let held = match wanted.what {
+        ConditionKind::State { held, .. } if held > SimDuration::ZERO => held,
+        _ => return Html::default(),
     };
-    message!("sees {peer} as {flag}", peer, flag)
+    let lasted = match check {
+        Check::Holding(lasted) | Check::Broken(lasted) => lasted,
+        Check::Met => held,
+        Check::Open | Check::Counted(_) | Check::Exceeded(_) => SimDuration::ZERO,
+    };
+    html! {
+        <span class="lasted">
+            <progress max={held.millis().to_string()} value={lasted.millis().to_string()}
+                aria-label={t!("Time for which it has lasted")} />
+            { t!("{lasted} of {needed}", lasted = duration(lasted), needed = duration(held)) }
+        </span>
+    }
 }

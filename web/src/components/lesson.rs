@@ -206,6 +206,7 @@ fn block(
                 checks: state.checks.clone(),
                 has_begun: revealed.is_on_branch,
                 is_out_of_steps: state.is_out_of_steps,
+                note: state.note,
                 is_playing: revealed.is_trying,
             });
             let has_result_text =

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::incident::{KnownNode, Seen, Surprise};
+use hashslot_core::lesson::Gesture;
 use hashslot_core::sim::step::Step;
 use hashslot_core::view::RoleOnStage;
 use hashslot_message::{Arg, Message, Piece, message};
@@ -15,8 +16,7 @@ use crate::components::stage::{MenuKind, OpenMenu, duration};
 use crate::lab::{Lesson, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::{self, render, t};
-use crate::sandbox::gestures::Nodes;
-use crate::sandbox::perform_all;
+use crate::sandbox::{moves, perform_all};
 
 /// The age from which a card says how old an observation is.
 const STALE_AFTER: SimDuration = SimDuration::from_secs(10);
@@ -57,21 +57,24 @@ pub fn KnownNodes(props: &Props) -> Html {
 
 /// Renders the buttons that concern no single node.
 fn buttons(shown: &Rc<ViewState>, is_cluster: bool, client: &LabClient) -> Html {
-    let button = |id: &'static str, label: String, lines: Vec<String>| {
+    let button = |id: &'static str, label: String, gesture: Gesture| {
         let (client, shown) = (client.clone(), shown.clone());
-        let onclick = move |_: MouseEvent| perform_all(&client, &shown, lines.clone());
+        let onclick = move |_: MouseEvent| moves::play(&client, &shown, moves::on_cluster(gesture));
         html! { <button {id} type="button" {onclick}>{ label }</button> }
     };
+    let on_wait = {
+        let (client, shown) = (client.clone(), shown.clone());
+        move |_: MouseEvent| perform_all(&client, &shown, vec![Step::Run(WAIT).to_string()])
+    };
     let wait = t!("Wait {seconds} s", seconds = WAIT.millis() / 1_000);
-    let nodes = Nodes(shown);
     html! {
         <p class="cluster-actions">
             <span>{ t!("Click a server. Cards change only when you ask.") }</span>
             if is_cluster {
-                { button("add-node", t!("Add a server"), nodes.add_server()) }
-                { button("balance", t!("Balance the slots"), Vec::from_iter(nodes.rebalance())) }
+                { button("add-node", t!("Add a server"), Gesture::AddMaster) }
+                { button("balance", t!("Balance the slots"), Gesture::Balance) }
             }
-            { button("wait", wait, vec![Step::Run(WAIT).to_string()]) }
+            <button id="wait" type="button" onclick={on_wait}>{ wait }</button>
         </p>
     }
 }

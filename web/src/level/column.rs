@@ -91,7 +91,7 @@ pub fn LevelColumn(props: &Props) -> Html {
         Phase::Tour => in_tour(props, &buttons, is_student),
         _ => after_tour(props, phase, &buttons, is_student),
     };
-    let has_commands = lesson.tasks().any(|task| !task.commands.is_empty());
+    let has_commands = lesson.tasks().any(|task| task.needs_typing());
     html! {
         <main class={classes!("lesson", "level", has_commands.then_some("with-commands"))}
             aria-label={t!("Level")} tabindex="-1"
@@ -147,7 +147,7 @@ fn after_tour(props: &Props, phase: Phase, buttons: &Buttons, is_student: bool) 
     let closing = html! {
         if props.level.block > block { { ending::closing(props, block + 1, is_student) } }
     };
-    let has_only_choices = task.tools.is_empty() && task.commands.is_empty();
+    let has_only_choices = task.tools.is_empty() && !task.needs_typing();
     html! {
         <div class={classes!("after-tour", has_only_choices.then_some("only-choices"))}>
             <h2>{ plain(&lesson.front.title) }</h2>

@@ -71,10 +71,10 @@ pub fn Controls(props: &Props) -> Html {
     let fields = task.controls.iter().filter(|control| control.is_field);
     html! {
         <>
-            if !buttons.is_empty() || !task.commands.is_empty() {
+            if !buttons.is_empty() || task.needs_typing() {
                 <p class="choices">
                     { for buttons.into_iter().enumerate().map(button) }
-                    if !task.commands.is_empty() {
+                    if task.needs_typing() {
                         <button id="type-command" {class} type="button" onclick={on_type}>
                             { t!("Type a command") }
                         </button>

@@ -198,6 +198,7 @@ impl Model {
             | ResponseKind::Events(_)
             | ResponseKind::Slots(_)
             | ResponseKind::Mesh(_)
+            | ResponseKind::Steps(_)
             | ResponseKind::Writes(_)
             | ResponseKind::Survival(_)
             | ResponseKind::StarCause(_)

@@ -1,16 +1,15 @@
-//! The commands that the gestures stand for, given the displayed cluster.
+//! The displayed nodes, and the commands that the sandbox's forms put together for them.
+//!
+//! A click or a drag only names its move, and the lab builds the steps.
 
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 use hashslot_core::base::{Slot, SlotRange, push_quoted};
-use hashslot_core::lab::incident::{Contact, KnownNode};
 use hashslot_core::view::{NodeOnStage, ProcessStatus, RoleOnStage};
 use hashslot_lesson::level::gesture_lines::{self, manage};
 
-use crate::incident;
 use crate::lab::ViewState;
-use crate::polling::live_status;
 
 /// The port of a first node.
 const FIRST_PORT: u16 = 7000;
@@ -83,14 +82,9 @@ impl<'a> Nodes<'a> {
         gesture_lines::start(self.free_port(), self.0.ports.iter().map(|&port| self.address(port)))
     }
 
-    /// The address of a member other than `except`, through which redis-cli finds the cluster.
-    fn seed(self, except: Option<u16>) -> Option<SocketAddrV4> {
-        if let Some(incident) = incident::open_in(self.0) {
-            let best = incident.nodes.iter().min_by_key(|node| doubt(node))?;
-            return Some(self.address(best.port));
-        }
-        let mut candidates = self.owners().into_iter().chain(self.members());
-        candidates.find(|&port| Some(port) != except).map(|port| self.address(port))
+    /// The address of a member, through which redis-cli finds the cluster.
+    fn seed(self) -> Option<SocketAddrV4> {
+        self.owners().into_iter().chain(self.members()).next().map(|port| self.address(port))
     }
 
     pub fn create(self, replicas: &str) -> String {
@@ -100,10 +94,11 @@ impl<'a> Nodes<'a> {
     }
 
     pub fn join(self, node: u16) -> Option<String> {
-        Some(gesture_lines::join(self.seed(None)?, self.address(node), None))
+        Some(gesture_lines::join(self.seed()?, self.address(node), None))
     }
 
-    fn free_port(self) -> u16 {
+    /// The port for a new node.
+    pub fn free_port(self) -> u16 {
         let next = self.0.ports.last().map_or(FIRST_PORT, |last| last.saturating_add(1));
         let first = self.0.sandbox.as_ref().map_or(next, |sandbox| sandbox.free_port);
 
@@ -111,24 +106,6 @@ impl<'a> Nodes<'a> {
         let names = crate::locale::node_names();
         let is_free = |port: &u16| !names.is_taken(*port) && !self.0.ports.contains(port);
         (first..u16::MAX).find(is_free).unwrap_or(first)
-    }
-
-    /// Starts a node. If there is a cluster, the node joins it without slots.
-    pub fn add_server(self) -> Vec<String> {
-        let has_cluster = !self.owners().is_empty() || incident::open_in(self.0).is_some();
-        let (start, new) = self.start();
-        let seed = self.seed(None).filter(|_| has_cluster);
-        let join = seed.map(|seed| gesture_lines::join(seed, new, None));
-        // Where time stands still, the others would not know the node when Balance is pressed.
-        let does_time_run = self.0.sandbox.is_some() || live_status(self.0).is_some();
-        let wait = (join.is_some() && !does_time_run).then(|| "$ run 5s".to_owned());
-        [start].into_iter().chain(join).chain(wait).collect()
-    }
-
-    /// Starts a node, and lets it join as a replica of `master`.
-    pub fn add_replica(self, master: u16) -> Vec<String> {
-        let (start, new) = self.start();
-        vec![start, gesture_lines::join(self.address(master), new, Some(master))]
     }
 
     /// Sets a slot to IMPORTING and MIGRATING.
@@ -150,50 +127,18 @@ impl<'a> Nodes<'a> {
         names.find(|name| !known.contains(name)).unwrap_or_default()
     }
 
-    /// Puts a node on a machine. One that runs on another is shut down, and started there.
-    pub fn place(self, node: u16, machine: &str) -> Vec<String> {
-        let is_placed = self.0.scene.location(node).is_some_and(|at| at.machine.is_some());
-        gesture_lines::place(node, machine, is_placed && self.find(node).is_some())
-    }
-
     /// Reads a key from one node, without following a redirect.
     pub fn ask(self, node: u16, key: &str) -> String {
         self.send(node, &format!("GET {}", quoted(key)))
     }
 
-    /// Makes `node` a replica of `master`, in whatever way its state needs.
-    pub fn replicate(self, node: u16, master: u16) -> String {
-        match (self.is_cluster(), self.is_stranger(node)) {
-            (false, _) => {
-                let master = self.address(master);
-                self.send(node, &format!("REPLICAOF {} {}", master.ip(), master.port()))
-            }
-            (true, false) => self.send(node, &format!("CLUSTER REPLICATE <id {master}>")),
-            (true, true) => {
-                gesture_lines::join(self.address(master), self.address(node), Some(master))
-            }
-        }
-    }
-
     /// Moves the lowest `count` slots of `source`.
     pub fn reshard(self, source: &str, target: &str, count: &str) -> Option<String> {
-        Some(gesture_lines::reshard(self.seed(None)?, source, target, count))
-    }
-
-    pub fn rebalance(self) -> Option<String> {
-        self.seed(None).map(gesture_lines::rebalance)
-    }
-
-    pub fn drain(self, node: u16) -> Option<String> {
-        Some(gesture_lines::drain(self.seed(Some(node))?, node))
-    }
-
-    pub fn remove(self, node: u16) -> Option<String> {
-        Some(gesture_lines::remove(self.seed(Some(node))?, node))
+        Some(gesture_lines::reshard(self.seed()?, source, target, count))
     }
 
     pub fn fix(self) -> Option<String> {
-        Some(manage(&format!("fix {} <<< \"yes\\nyes\\nyes\"", self.seed(None)?)))
+        Some(manage(&format!("fix {} <<< \"yes\\nyes\\nyes\"", self.seed()?)))
     }
 
     pub fn write(self, key: &str, value: &str) -> Option<String> {
@@ -217,19 +162,9 @@ impl<'a> Nodes<'a> {
         let command = format!("CONFIG SET {} {}", quoted(name), quoted(value));
         match node {
             Some(node) => Some(self.send(node, &command)),
-            None => Some(manage(&format!("call {} {command}", self.seed(None)?))),
+            None => Some(manage(&format!("call {} {command}", self.seed()?))),
         }
     }
-}
-
-/// Ranks a node of an incident by how likely it is not to answer, as far as the learner knows.
-fn doubt(node: &KnownNode) -> (u8, usize) {
-    let contact = match node.contact.as_ref().map(|contact| &contact.value) {
-        Some(Contact::Answers | Contact::Error(_)) => 0,
-        None => 1,
-        Some(_) => 2,
-    };
-    (contact, node.surprises.len())
 }
 
 /// Quotes the user's text, so that no part of it is syntax.

@@ -4,6 +4,7 @@ mod clock;
 mod column;
 mod form;
 pub mod gestures;
+pub mod moves;
 mod questions;
 mod queue;
 
@@ -45,16 +46,23 @@ fn perform_in_turn(client: &LabClient, mut lines: VecDeque<String>, on_end: Call
     let handle = client.clone();
     client.act_then(RequestKind::Do { line: line.clone() }, move |answer| {
         echo(&handle, vec![line], answer);
-        let Some(why) = refusal(answer) else {
-            if !lines.is_empty() {
-                handle.fetch(RequestKind::CatchUp, drop);
-            }
-            return perform_in_turn(&handle, lines, on_end);
-        };
-        on_end.emit(());
-        // Deferred, because the state update that follows would clear the message.
-        Timeout::new(0, move || handle.dispatch(Action::Status(why.into()))).forget();
+        if refusal(answer).is_some() {
+            on_end.emit(());
+            return show_refusal(&handle, answer);
+        }
+        if !lines.is_empty() {
+            handle.fetch(RequestKind::CatchUp, drop);
+        }
+        perform_in_turn(&handle, lines, on_end);
     });
+}
+
+/// Shows in the status line why a request was rejected.
+fn show_refusal(client: &LabClient, answer: &ResponseKind) {
+    let Some(why) = refusal(answer) else { return };
+    let client = client.clone();
+    // Deferred, because the state update that follows would clear the message.
+    Timeout::new(0, move || client.dispatch(Action::Status(why.into()))).forget();
 }
 
 /// Runs the script lines of one gesture. A level takes them as one action.
@@ -76,7 +84,7 @@ pub fn perform_all(client: &LabClient, shown: &ViewState, lines: Vec<String>) {
     }
 }
 
-pub fn perform_in_level(client: &LabClient, lines: Vec<String>) {
+fn perform_in_level(client: &LabClient, lines: Vec<String>) {
     let handle = client.clone();
     let request = RequestKind::Level(LevelRequest::Act(lines.clone()));
     let lines = lines.into_iter().map(as_on_button).collect();

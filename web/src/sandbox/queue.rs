@@ -6,10 +6,11 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use hashslot_core::base::SimDuration;
+use hashslot_core::lesson::Gesture;
 use yew::prelude::*;
 
 use super::gestures::Nodes;
-use super::perform_in_turn;
+use super::{moves, perform_in_turn};
 use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
 use crate::model::Action;
@@ -40,13 +41,17 @@ pub fn use_queue(shown: &Rc<ViewState>) -> (Callback<Job>, bool) {
         let (jobs, shown, client) = (jobs.clone(), shown.clone(), client.clone());
         move || {
             let job = (is_ready && !is_running.get()).then(|| jobs.borrow_mut().pop_front());
-            let lines = match job.flatten() {
-                Some(Job::AddServer) => Nodes(&shown).add_server().into(),
-                Some(Job::Balance) => VecDeque::from_iter(Nodes(&shown).rebalance()),
+            let gesture = match job.flatten() {
+                Some(Job::AddServer) => Gesture::AddMaster,
+                Some(Job::Balance) => Gesture::Balance,
                 None => return,
             };
             is_running.set(true);
-            perform_in_turn(&client, lines, Callback::from(move |()| is_running.set(false)));
+            let on_end = Callback::from(move |()| is_running.set(false));
+            let handle = client.clone();
+            moves::expand(&client, &shown, moves::on_cluster(gesture), move |lines| {
+                perform_in_turn(&handle, lines.into(), on_end);
+            });
         }
     });
     let is_waiting = !is_ready && !jobs.borrow().is_empty();

@@ -2,20 +2,21 @@
 //! words.
 
 use hashslot_core::lesson::Gesture;
-use hashslot_lesson::format::Object;
+use hashslot_lesson::format::{Object, Play};
 use hashslot_message::{Arg, message};
 
-use super::menu_items::{Item, MenuAction, item, lines};
+use super::menu_items::{Item, MenuAction, item};
+use crate::sandbox::moves::on_node;
 
 /// The item for a gesture that needs nothing but its node.
-pub fn simple(gesture: Gesture, line: String) -> Option<Item> {
-    of(gesture, &Object::None, vec![line])
+pub fn simple(gesture: Gesture, node: u16) -> Option<Item> {
+    of(on_node(gesture, node, Object::None))
 }
 
-/// The item that runs `steps`; `None` if the gesture has no fixed words in a node's menu.
-pub fn of(gesture: Gesture, object: &Object, steps: Vec<String>) -> Option<Item> {
-    let item = |text| lines(text, steps);
-    Some(match (gesture, object) {
+/// The item that plays a gesture; `None` if it has no fixed words in a node's menu.
+pub fn of(play: Play) -> Option<Item> {
+    let item = |text| item(text, MenuAction::Play(play.clone()));
+    Some(match (play.gesture, &play.object) {
         (Gesture::Stop, _) => item(message!("Stop")).common(),
         (Gesture::Start, _) => item(message!(context "node": "Start")).common(),
         (Gesture::FailOver, _) => item(message!("Fail over")).by("CLUSTER FAILOVER").common(),

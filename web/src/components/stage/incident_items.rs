@@ -4,14 +4,13 @@
 use hashslot_core::lab::incident::IncidentState;
 use hashslot_core::lesson::Gesture;
 use hashslot_core::view::RoleOnStage;
-use hashslot_lesson::format::Object;
-use hashslot_message::{Arg, Message, message};
+use hashslot_message::{Message, message};
 
-use super::gesture_items::{self, simple, type_command};
+use super::gesture_items::{simple, type_command};
 use super::menu_items::{Item, MenuAction, MenuKind, item, line, section};
-use crate::sandbox::gestures::Nodes;
+use super::role_items;
 
-pub fn of_node(nodes: Nodes, incident: &IncidentState, port: u16, is_cluster: bool) -> Vec<Item> {
+pub fn of_node(incident: &IncidentState, port: u16, is_cluster: bool) -> Vec<Item> {
     let ask = |text: Message, command: &str| line(text, format!("{port}> {command}")).by(command);
     let mut questions = match is_cluster {
         true => vec![
@@ -28,24 +27,13 @@ pub fn of_node(nodes: Nodes, incident: &IncidentState, port: u16, is_cluster: bo
     let follow =
         item(message!("Become a replica of ..."), MenuAction::Open(MenuKind::Masters(port)));
     let roles = [
-        gesture_items::of(Gesture::FailOver, &Object::None, fail_over(incident, port)),
-        gesture_items::of(Gesture::AddReplica, &Object::None, nodes.add_replica(port)),
+        simple(Gesture::FailOver, port),
+        simple(Gesture::AddReplica, port),
         (incident.nodes.len() > 1).then_some(follow),
     ];
     let roles = roles.into_iter().flatten().filter(|_| is_cluster).collect();
-    let process = [(Gesture::Stop, "kill"), (Gesture::Start, "restart")]
-        .into_iter()
-        .filter_map(|(gesture, verb)| simple(gesture, format!("$ {verb} {port}")));
+    let process = [Gesture::Stop, Gesture::Start].into_iter().filter_map(|it| simple(it, port));
     [questions, roles, process.collect()].map(section).concat()
-}
-
-/// A known replica is asked again after its failover, so that the cards show the new roles.
-fn fail_over(incident: &IncidentState, port: u16) -> Vec<String> {
-    let role =
-        incident.nodes.iter().find(|node| node.port == port).and_then(|node| node.role.as_ref());
-    let is_replica = role.is_some_and(|role| matches!(role.value, RoleOnStage::Replica { .. }));
-    let check = is_replica.then(|| format!("{port}> CLUSTER NODES"));
-    [format!("{port}> CLUSTER FAILOVER")].into_iter().chain(check).collect()
 }
 
 /// The other nodes, with the known masters first.
@@ -53,9 +41,5 @@ pub fn of_masters(incident: &IncidentState, port: u16) -> Vec<Item> {
     let mut others: Vec<_> = incident.nodes.iter().filter(|node| node.port != port).collect();
     others
         .sort_by_key(|node| node.role.as_ref().map(|role| role.value) != Some(RoleOnStage::Master));
-    let follow = |master: u16| {
-        let text = message!("{node}", node = Arg::Node(master));
-        line(text, format!("{port}> CLUSTER REPLICATE <id {master}>"))
-    };
-    others.iter().map(|node| follow(node.port)).collect()
+    others.iter().filter_map(|node| role_items::follow(port, node.port)).collect()
 }

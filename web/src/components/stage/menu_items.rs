@@ -6,6 +6,7 @@
 
 use hashslot_core::lesson::Gesture;
 use hashslot_core::view::{ProcessStatus, Stage};
+use hashslot_lesson::format::Play;
 use hashslot_message::{Arg, Message, message};
 
 use super::gesture_items::{simple, type_command};
@@ -49,8 +50,10 @@ impl MenuKind {
 /// The action of a menu item.
 #[derive(Clone, Debug, PartialEq)]
 pub enum MenuAction {
-    /// The lines of one gesture.
+    /// Script lines that need nothing from the cluster's state.
     Lines(Vec<String>),
+    /// A gesture, whose steps the lab builds.
+    Play(Play),
     See(Option<u16>),
     Why(u16),
     /// Connects the terminal to a node.
@@ -126,7 +129,7 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     views.push(item(message!("Why is it in this state?"), MenuAction::Why(port)).common());
     let mut network = Vec::new();
     if ports.len() > 1 {
-        network.extend(simple(Gesture::CutOff, partition(&[port], ports)));
+        network.extend(simple(Gesture::CutOff, port));
         network.push(item(
             message!("Links of {node} ...", node),
             MenuAction::Open(MenuKind::Peers(port)),
@@ -151,9 +154,8 @@ pub fn less_common(shown: &ViewState, port: u16) -> Vec<Item> {
 fn of_process(truth: Option<ProcessStatus>, port: u16) -> Vec<Item> {
     let step = |text, verb| Some(line(text, format!("$ {verb} {port}")));
     // Lessons and the timeline have the name of the step.
-    let kill = simple(Gesture::Stop, format!("$ kill {port}")).map(|item| item.by("kill"));
-    let restart =
-        simple(Gesture::Start, format!("$ restart {port}")).map(|item| item.by("restart"));
+    let kill = simple(Gesture::Stop, port).map(|item| item.by("kill"));
+    let restart = simple(Gesture::Start, port).map(|item| item.by("restart"));
     let crash = step(message!("Power off"), "crash");
     let pause = step(message!("Pause"), "pause");
     let resume = step(message!("Resume"), "resume").map(Item::common);
@@ -174,8 +176,7 @@ fn of_location(shown: &ViewState, port: u16) -> Vec<Item> {
         stage.nodes.iter().any(|node| node.port == port && node.truth == ProcessStatus::Gone);
     let is_cut = stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
     let title = message!("Move to a machine ...");
-    let places = Activity::of(shown)
-        .is_sandbox()
+    let places = (Activity::of(shown).is_sandbox() || location.machine.is_some())
         .then(|| item(title, MenuAction::Open(MenuKind::Machines(port))));
     let mut items = Vec::from_iter(places);
     let is_lost = is_gone || is_cut;
@@ -268,6 +269,9 @@ pub fn of_link(stage: &Stage, one: u16, other: u16) -> Vec<Item> {
 #[cfg(test)]
 mod tests {
     use hashslot_core::sim::step::Line;
+    use hashslot_core::sim::{Session, Setup};
+    use hashslot_lesson::format::Move;
+    use hashslot_lesson::level::Operator;
 
     use super::*;
     use crate::components::stage::node_facts::facts;
@@ -276,6 +280,12 @@ mod tests {
     fn lines(items: &[Item]) -> Vec<String> {
         let line = |item: &Item| match &item.action {
             MenuAction::Lines(lines) => Some(lines.clone()),
+            MenuAction::Play(play) => {
+                let session = Session::new(Setup::default());
+                let steps =
+                    Operator::of(session.world()).steps_of(&Move::Gesture(play.clone())).ok()?;
+                Some(steps.iter().map(ToString::to_string).collect())
+            }
             _ => None,
         };
         items.iter().filter_map(line).flatten().collect()

@@ -19,7 +19,7 @@ use crate::lab::{RequestKind, ViewState};
 use crate::lab_client::{LabClient, use_lab_client};
 use crate::locale::t;
 use crate::model::{Action, Sheet, TerminalInput};
-use crate::sandbox::gestures::Nodes;
+use crate::sandbox::moves;
 use crate::{incident, sandbox};
 
 #[derive(Properties, PartialEq)]
@@ -45,7 +45,7 @@ fn of_node(props: &Props, port: u16) -> Vec<Item> {
     } else if let Some(offers) = &props.offers {
         [offers.of_node(port), &section(vec![type_command(port)])].concat()
     } else if let Some(incident) = incident::open_in(shown) {
-        incident_items::of_node(Nodes(shown), incident, port, props.is_cluster)
+        incident_items::of_node(incident, port, props.is_cluster)
     } else {
         let common = menu_items::of_node(shown, port).into_iter().filter(|item| item.is_common);
         let more = item(message!("More ..."), MenuAction::Open(MenuKind::More(port)));
@@ -129,6 +129,13 @@ fn perform(client: &LabClient, shown: &ViewState, port: u16, action: MenuAction)
             client.dispatch(Action::Terminal(TerminalInput::Run { node: Some(port), lines }));
         }
         MenuAction::Lines(lines) => sandbox::perform_all(client, shown, lines),
+        MenuAction::Play(play) if incident::open_in(shown).is_some() => {
+            let handle = client.clone();
+            moves::expand(client, shown, play, move |lines| {
+                handle.dispatch(Action::Terminal(TerminalInput::Run { node: Some(port), lines }));
+            });
+        }
+        MenuAction::Play(play) => moves::play(client, shown, play),
         MenuAction::Form(form) => client.dispatch(Action::OpenSheet(Some(Sheet::Sandbox(form)))),
         MenuAction::See(by) => client.look(RequestKind::See { by }),
         MenuAction::Why(node) => client.look(RequestKind::Diagnose { node }),

@@ -49,7 +49,7 @@ use crate::lab_client::use_lab_client;
 use crate::locale::t;
 use crate::model::{Activity, Pace, Playback};
 use crate::polling::live_status;
-use crate::sandbox::perform_in_level;
+use crate::sandbox::moves;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
 pub use hashslot_stage::duration;
@@ -134,7 +134,7 @@ pub fn StagePanel(props: &Props) -> Html {
             let (Hit::Card(port) | Hit::Invitation(port)) = hit;
             chosen.set(Some(port));
             match (hit, offers.as_ref().and_then(|offers| offers.only_move(port))) {
-                (Hit::Invitation(_), Some(lines)) => perform_in_level(&client, lines),
+                (Hit::Invitation(_), Some(play)) => moves::play_in_level(&client, play),
                 _ => open.set(Some(MenuKind::Node(port))),
             }
         }

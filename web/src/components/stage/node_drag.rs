@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use hashslot_core::lesson::Gesture;
+use hashslot_lesson::format::Object;
 use hashslot_message::Arg;
 use hashslot_stage::geometry::{Point, Rect};
 use hashslot_stage::{Font, Layout, TextMeasure};
@@ -17,7 +19,7 @@ use crate::lab_client::use_lab_client;
 use crate::locale::t;
 use crate::model::Activity;
 use crate::sandbox::gestures::Nodes;
-use crate::sandbox::perform_all;
+use crate::sandbox::moves;
 
 #[derive(Clone, Copy, PartialEq)]
 struct Drag {
@@ -70,7 +72,11 @@ pub fn use_node_drag(root: &NodeRef, inputs: Option<(Rc<ViewState>, Rc<Layout>)>
             };
             drag.set(None);
             if let Some(machine) = ended.machine(&shown, &layout) {
-                perform_all(&client, &shown, Nodes(&shown).place(ended.node, &machine));
+                moves::play(
+                    &client,
+                    &shown,
+                    moves::on_node(Gesture::Place, ended.node, Object::Machine(machine)),
+                );
             }
         }
     };

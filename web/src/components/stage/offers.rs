@@ -1,7 +1,5 @@
 //! The moves that a level offers on the nodes, as menu items. The lab decides which they are.
 
-use std::collections::BTreeSet;
-
 use hashslot_core::base::{Slot, quote_arg};
 use hashslot_core::lesson::Gesture;
 use hashslot_lesson::format::{Move, Object, Play};
@@ -10,12 +8,13 @@ use hashslot_message::{Arg, message, plural};
 use hashslot_stage::{Invitation, LevelOverlay};
 
 use super::gesture_items;
-use super::menu_items::{Item, MenuAction, MenuKind, item, lines};
+use super::menu_items::{Item, MenuAction, MenuKind, item};
 use super::slot_selection::Selection;
 use crate::lab::{Lesson, ViewState};
 use crate::level::current_task;
 use crate::sandbox::Form;
 use crate::sandbox::gestures::{Nodes, slot_count};
+use crate::sandbox::moves::move_slots;
 
 /// The gestures and menu items of a level's current task.
 #[derive(Clone, Default, PartialEq)]
@@ -70,8 +69,8 @@ impl Offers {
         self.nodes.iter().find(|(known, _)| *known == port).map_or(&[], |(_, items)| items)
     }
 
-    /// The items that the button on a node's card stands for, with their lines.
-    fn moves(&self, port: u16) -> impl Iterator<Item = (&Item, &Vec<String>)> {
+    /// The items that the button on a node's card stands for, with their gestures.
+    fn moves(&self, port: u16) -> impl Iterator<Item = (&Item, &Play)> {
         let drop = self.drops.iter().find(|(target, _)| *target == port);
         let items = match drop {
             Some((_, item)) => std::slice::from_ref(item),
@@ -79,15 +78,15 @@ impl Offers {
             None => &[],
         };
         items.iter().filter_map(|item| match &item.action {
-            MenuAction::Lines(lines) => Some((item, lines)),
+            MenuAction::Play(play) => Some((item, play)),
             _ => None,
         })
     }
 
-    /// The lines of a node's move, if it has only one.
-    pub fn only_move(&self, port: u16) -> Option<Vec<String>> {
+    /// A node's move, if it has only one.
+    pub fn only_move(&self, port: u16) -> Option<Play> {
         let mut moves = self.moves(port);
-        moves.next().filter(|_| moves.next().is_none()).map(|(_, lines)| lines.clone())
+        moves.next().filter(|_| moves.next().is_none()).map(|(_, play)| play.clone())
     }
 
     /// The parts of the offers that the picture shows.
@@ -101,11 +100,12 @@ impl Offers {
             Some(Invitation { port, label, short })
         };
         // All nodes of a machine offer its switch, but one button is enough.
-        let mut seen = BTreeSet::new();
-        let nodes = self
-            .nodes
-            .iter()
-            .filter(|(port, _)| self.only_move(*port).is_none_or(|lines| seen.insert(lines)));
+        let is_first = |&&(port, _): &&(u16, Vec<Item>)| {
+            let own = self.only_move(port);
+            let mut earlier = self.nodes.iter().take_while(|(other, _)| *other != port);
+            own.is_none() || earlier.all(|(other, _)| self.only_move(*other) != own)
+        };
+        let nodes = self.nodes.iter().filter(is_first);
         let invitations = nodes.filter_map(invitation).collect();
         LevelOverlay { hides_slots: self.hides_slots, is_waiting: self.is_waiting, invitations }
     }
@@ -123,23 +123,19 @@ fn plays_at(shown: &ViewState, port: u16) -> impl Iterator<Item = (&Play, &Offer
     plays(shown).filter(move |(_, offer)| offer.node.is_some_and(|node| node.number() == port))
 }
 
-fn steps_of(offer: &Offer) -> Vec<String> {
-    offer.steps.iter().map(ToString::to_string).collect()
-}
-
 fn item_of(play: &Play, offer: &Offer) -> Option<Item> {
     match (play.gesture, &play.object) {
-        (Gesture::Ask, _) => ask_item(offer),
+        (Gesture::Ask, _) => ask_item(play, offer),
         (_, Object::Slots { target, .. }) => {
             let (source, target) = (play.node?.number(), target.number());
             let text = message!("Move slots to {target} ...", target = Arg::Node(target));
             Some(item(text, MenuAction::Open(MenuKind::Slots(source, target))))
         }
-        (gesture, object) => gesture_items::of(gesture, object, steps_of(offer)),
+        _ => gesture_items::of(play.clone()),
     }
 }
 
-fn ask_item(offer: &Offer) -> Option<Item> {
+fn ask_item(play: &Play, offer: &Offer) -> Option<Item> {
     let args = offer.steps.first()?.sent_command()?;
     let words: Vec<String> = args.iter().map(|word| quote_arg(word)).collect();
     let command = words.join(" ");
@@ -151,14 +147,14 @@ fn ask_item(offer: &Offer) -> Option<Item> {
         }
         None => (message!("Ask"), message!("Ask")),
     };
-    Some(lines(text, steps_of(offer)).or(short).by(&command))
+    Some(item(text, MenuAction::Play(play.clone())).or(short).by(&command))
 }
 
 /// The numbers of slots that `source` can give to `target`.
 pub fn sizes(shown: &ViewState, source: u16, target: u16) -> Vec<Item> {
     let Some(node) = Nodes(shown).find(source) else { return Vec::new() };
     let owned = slot_count(&node.slots).max(1);
-    let size = |(play, offer): (&Play, &Offer)| {
+    let size = |(play, _): (&Play, &Offer)| {
         let Object::Slots { target: to, count } = play.object else { return None };
         let share =
             |whole: u64| (whole * u64::from(count) + u64::from(owned / 2)) / u64::from(owned);
@@ -172,7 +168,7 @@ pub fn sizes(shown: &ViewState, source: u16, target: u16) -> Vec<Item> {
                 percent = share(100)
             ),
         };
-        (to.number() == target).then(|| lines(text, steps_of(offer)))
+        (to.number() == target).then(|| item(text, MenuAction::Play(play.clone())))
     };
     let form = Form::Move { source, target: Some(target), count: None };
     let other = item(message!("Another number ..."), MenuAction::Form(form));
@@ -185,13 +181,13 @@ fn drop_item(shown: &ViewState, selection: &Selection, target: u16) -> Option<It
         Object::Slots { target: to, .. } => to.number() == target,
         _ => false,
     })?;
-    let (source, count) = (selection.source.to_string(), slot_count(&selection.ranges));
-    let line = Nodes(shown).reshard(&source, &target.to_string(), &count.to_string())?;
+    let count = slot_count(&selection.ranges);
+    let play = move_slots(selection.source, target, count)?;
     let slots = &shown.level.as_ref()?.key_slots;
     let keys = slots.iter().filter(|&&slot| selection.contains(slot)).count();
     let text = match slots.is_empty() {
         true => plural!(count, "Drop here: {count} slot", "Drop here: {count} slots"),
         false => plural!(keys, "Drop here: {count} key", "Drop here: {count} keys"),
     };
-    Some(lines(text, vec![line]).or(message!("Drop")))
+    Some(item(text, MenuAction::Play(play)).or(message!("Drop")))
 }

@@ -1,10 +1,10 @@
 //! The items of a node's menu that change its place in the cluster.
 
 use hashslot_core::lesson::Gesture;
+use hashslot_core::sim::step::Port;
 use hashslot_core::view::scene::{KeyChip, KeyState, OpenSlot};
 use hashslot_core::view::{ProcessStatus, RoleOnStage};
 use hashslot_lesson::format::Object;
-use hashslot_lesson::level::gesture_lines;
 use hashslot_message::{Arg, Message, message};
 
 use super::gesture_items::{self, simple};
@@ -13,6 +13,7 @@ use crate::lab::ViewState;
 use crate::model::Activity;
 use crate::sandbox::Form;
 use crate::sandbox::gestures::Nodes;
+use crate::sandbox::moves::{on_cluster, on_node};
 
 /// The items for the node at `port`.
 pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
@@ -48,24 +49,21 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
             ]
         }
         RoleOnStage::Master if !node.slots.is_empty() => vec![
-            whole(Gesture::AddReplica, nodes.add_replica(port)),
+            simple(Gesture::AddReplica, port),
             form(
                 message!("Move slots ..."),
                 Form::Move { source: port, target: None, count: None },
             )
             .map(Item::common),
-            nodes
-                .drain(port)
-                .filter(|_| has_other_owner)
-                .and_then(|step| simple(Gesture::Drain, step)),
+            simple(Gesture::Drain, port).filter(|_| has_other_owner),
         ],
         role => vec![
             match role {
-                RoleOnStage::Master => whole(Gesture::AddReplica, nodes.add_replica(port)),
-                _ => simple(Gesture::FailOver, nodes.send(port, "CLUSTER FAILOVER")),
+                RoleOnStage::Master => simple(Gesture::AddReplica, port),
+                _ => simple(Gesture::FailOver, port),
             },
             follow(message!("Become a replica of ...")),
-            nodes.remove(port).and_then(|step| simple(Gesture::Remove, step)),
+            simple(Gesture::Remove, port).filter(|_| nodes.members().len() > 1),
         ],
     };
     let setting =
@@ -77,19 +75,14 @@ pub fn of_node(shown: &ViewState, port: u16) -> Vec<Item> {
     items.map(|item| if is_apart { item.common() } else { item }).chain(setting).collect()
 }
 
-fn whole(gesture: Gesture, steps: Vec<String>) -> Option<Item> {
-    gesture_items::of(gesture, &Object::None, steps)
-}
-
 /// The items about the whole cluster, except for those that the sandbox has as buttons.
 pub fn of_cluster(shown: &ViewState) -> Vec<Item> {
     let nodes = Nodes(shown);
     let has_slots = !nodes.owners().is_empty();
     let mut items = Vec::new();
     if !Activity::of(shown).is_sandbox() {
-        items.extend(whole(Gesture::AddMaster, nodes.add_server()));
-        let balance = nodes.rebalance().filter(|_| has_slots);
-        items.extend(balance.and_then(|step| simple(Gesture::Balance, step)));
+        items.extend(gesture_items::of(on_cluster(Gesture::AddMaster)));
+        items.extend(gesture_items::of(on_cluster(Gesture::Balance)).filter(|_| has_slots));
     }
     if has_slots {
         items.push(line(message!("Start a server outside the cluster"), nodes.start().0));
@@ -103,21 +96,26 @@ pub fn of_masters(shown: &ViewState, port: u16) -> Vec<Item> {
     let role = nodes.find(port).map(|node| node.role);
     let is_new =
         |&master: &u16| master != port && role != Some(RoleOnStage::Replica { of: Some(master) });
-    let follow = |master: u16| {
-        line(message!("{node}", node = Arg::Node(master)), nodes.replicate(port, master))
-    };
-    nodes.masters().into_iter().filter(is_new).map(follow).collect()
+    nodes.masters().into_iter().filter(is_new).filter_map(|master| follow(port, master)).collect()
 }
 
-/// The sandbox's items about single keys: ask for one, or move its slot by hand.
+/// The item of a list of masters that makes `node` a replica of `master`.
+pub fn follow(node: u16, master: u16) -> Option<Item> {
+    let play = on_node(Gesture::Replicate, node, Object::Master(Port::new(master)?));
+    Some(item(message!("{node}", node = Arg::Node(master)), MenuAction::Play(play)))
+}
+
+/// The items about single keys. A lesson offers those that go on with an open slot; the sandbox
+/// can also ask for a key, and open its slot.
 pub fn of_keys(shown: &ViewState, port: u16) -> Vec<Item> {
     let nodes = Nodes(shown);
     let node = nodes.find(port).filter(|node| node.role != RoleOnStage::Sentinel);
-    let Some(node) =
-        node.filter(|_| Activity::of(shown).is_sandbox() && shown.stage.seen_by.is_none())
-    else {
-        return Vec::new();
-    };
+    let Some(node) = node.filter(|_| shown.stage.seen_by.is_none()) else { return Vec::new() };
+    let migration = move_keys(shown, port).into_iter().chain(hand_over(shown, port));
+    if !Activity::of(shown).is_sandbox() {
+        return migration.collect();
+    }
+
     let target = nodes.masters().into_iter().find(|&other| other != port);
     let key = stored_keys(shown, port).next().filter(|_| !node.slots.is_empty());
     let open = key.zip(target).filter(|_| migrating(shown, port).is_none()).map(|(key, target)| {
@@ -129,12 +127,7 @@ pub fn of_keys(shown: &ViewState, port: u16) -> Vec<Item> {
         lines(text, nodes.open_slot(key.slot, port, target))
     });
     let ask = item(message!("Ask for a key ..."), MenuAction::Form(Form::Ask(port)));
-    [ask]
-        .into_iter()
-        .chain(open)
-        .chain(move_keys(shown, port))
-        .chain(hand_over(shown, port))
-        .collect()
+    [ask].into_iter().chain(open).chain(migration).collect()
 }
 
 fn stored_keys(shown: &ViewState, port: u16) -> impl Iterator<Item = &KeyChip> {
@@ -142,19 +135,17 @@ fn stored_keys(shown: &ViewState, port: u16) -> impl Iterator<Item = &KeyChip> {
     chips.filter(|chip| chip.state == KeyState::Present)
 }
 
-fn migrating(shown: &ViewState, port: u16) -> Option<(OpenSlot, u16)> {
-    let open = shown.scene.node(port)?.keys.open.iter().find(|open| !open.is_importing)?;
-    Some((*open, open.peer?))
+fn migrating(shown: &ViewState, port: u16) -> Option<&OpenSlot> {
+    shown.scene.node(port)?.keys.open.iter().find(|open| !open.is_importing && open.peer.is_some())
 }
 
 /// One item for each displayed key of the slot that the node is giving away, in the card's order.
 fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
-    let Some((open, target)) = migrating(shown, port) else { return Vec::new() };
+    let Some(open) = migrating(shown, port) else { return Vec::new() };
     let mut keys: Vec<_> = stored_keys(shown, port).filter(|key| key.slot == open.slot).collect();
     keys.sort_by_key(|key| key.order);
     let migrate = |key: &KeyChip| {
-        let step = gesture_lines::move_key(&key.name, port, Nodes(shown).address(target));
-        gesture_items::of(Gesture::MoveKey, &Object::Key(key.name.clone()), vec![step])
+        gesture_items::of(on_node(Gesture::MoveKey, port, Object::Key(key.name.clone())))
     };
     keys.into_iter().filter_map(migrate).collect()
 }
@@ -162,11 +153,10 @@ fn move_keys(shown: &ViewState, port: u16) -> Vec<Item> {
 /// The item that ends a migration, once the node has no key of the slot. It is not offered
 /// while the card cannot show all keys, since a key that is left would be lost.
 fn hand_over(shown: &ViewState, port: u16) -> Option<Item> {
-    let (open, target) = migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
+    migrating(shown, port).filter(|_| move_keys(shown, port).is_empty())?;
     let has_hidden_keys =
         shown.scene.node(port)?.keys.count > stored_keys(shown, port).count() as u64;
-    whole(Gesture::HandOver, gesture_lines::hand_over(open.slot, port, target))
-        .filter(|_| !has_hidden_keys)
+    simple(Gesture::HandOver, port).filter(|_| !has_hidden_keys)
 }
 
 /// The machines to which the node at `port` can move. The sandbox also offers a new one.
@@ -175,10 +165,8 @@ pub fn places(shown: &ViewState, port: u16) -> Vec<Item> {
     let own = shown.scene.location(port).and_then(|location| location.machine.as_ref());
     let others = nodes.machines().into_iter().filter(|&machine| Some(machine) != own).cloned();
     let new = Activity::of(shown).is_sandbox().then(|| nodes.new_machine());
-    let place = |machine: String| {
-        let steps = nodes.place(port, &machine);
-        gesture_items::of(Gesture::Place, &Object::Machine(machine), steps)
-    };
+    let place =
+        |machine| gesture_items::of(on_node(Gesture::Place, port, Object::Machine(machine)));
     others.chain(new).filter_map(place).collect()
 }
 

@@ -3,7 +3,9 @@
 use std::rc::Rc;
 
 use hashslot_core::base::{Slot, SlotRange};
-use hashslot_lesson::level::gesture_lines;
+use hashslot_core::lesson::Gesture;
+use hashslot_core::sim::step::Port;
+use hashslot_lesson::format::{Object, Play};
 use hashslot_message::Arg;
 use hashslot_stage::geometry::{Point, Rect};
 use hashslot_stage::{Layout, hue_class};
@@ -17,7 +19,7 @@ use crate::lab::ViewState;
 use crate::lab_client::use_lab_client;
 use crate::locale::{t, tn};
 use crate::sandbox::gestures::Nodes;
-use crate::sandbox::perform_all;
+use crate::sandbox::moves;
 
 /// The width in which a border can be grabbed, in pixels.
 const REACH: f64 = 24.0;
@@ -77,12 +79,14 @@ impl Border {
 
 impl Shift {
     /// A real redis-cli can do this only if the slots are the lowest of their master.
-    fn line(&self, shown: &ViewState) -> Option<String> {
-        let (nodes, first) = (Nodes(shown), Slot::new(self.first.into())?);
-        let [source, target, count] = [self.source, self.target, self.count].map(|n| n.to_string());
-        let reshard = nodes.reshard(&source, &target, &count)?;
-        let is_lowest = nodes.find(self.source)?.slots.first()?.first == first;
-        Some(if is_lowest { reshard } else { gesture_lines::from_slot(&reshard, first) })
+    fn play(&self, shown: &ViewState) -> Option<Play> {
+        let first = Slot::new(self.first.into())?;
+        let (target, count) = (Port::new(self.target)?, u32::from(self.count));
+        let object = match Nodes(shown).find(self.source)?.slots.first()?.first == first {
+            true => Object::Slots { target, count },
+            false => Object::Range { target, count, first },
+        };
+        Some(moves::on_node(Gesture::MoveSlots, self.source, object))
     }
 }
 
@@ -119,8 +123,8 @@ fn Grip(GripProps { border, shown, layout, root }: &GripProps) -> Html {
         let (moved, shown) = (moved.setter(), shown.clone());
         move |place: u16| {
             moved.set(None);
-            if let Some(line) = border.shift_to(place).and_then(|shift| shift.line(&shown)) {
-                perform_all(&client, &shown, vec![line]);
+            if let Some(play) = border.shift_to(place).and_then(|shift| shift.play(&shown)) {
+                moves::play(&client, &shown, play);
             }
         }
     });

@@ -24,7 +24,7 @@ use crate::lab_client::use_lab_client;
 use crate::locale::{t, tn};
 use crate::model::{Action, Sheet};
 use crate::sandbox::gestures::{Nodes, slot_count};
-use crate::sandbox::{Form, perform};
+use crate::sandbox::{Form, moves};
 
 /// A shorter drag is a click. In pixels.
 pub const DRAG_MIN: f64 = 8.0;
@@ -123,15 +123,12 @@ pub fn SlotDrag(props: &Props) -> Html {
             drag.set(None);
             let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
             let (end, count) = (pointer_in(&root, &event), slot_count(&ranges));
-            let reshard = |target: u16| {
-                Nodes(shown).reshard(&source.to_string(), &target.to_string(), &count.to_string())
-            };
             let is_click = start.distance(end) < DRAG_MIN;
             match target(shown, layout, source, end)
                 .filter(|_| ended.is_lifted(shown) && !is_click)
-                .and_then(reshard)
+                .and_then(|target| moves::move_slots(source, target, count))
             {
-                Some(line) => perform(&client, line),
+                Some(play) => moves::play(&client, shown, play),
                 None if shown.level.is_some() => on_select.emit(last),
                 None if is_click => {
                     let form = Form::Move { source, target: None, count: Some(count) };

@@ -67,13 +67,6 @@ pub fn next_words(sender: &Sender, typed: &str, vocabulary: &Vocabulary) -> (Str
     }
 }
 
-/// The line with `<id PORT>`, if it ends with a port where its command needs a node's id.
-pub fn with_id(sender: &Sender, typed: &str, vocabulary: &Vocabulary) -> Option<String> {
-    let (before, port) = split_last(typed.trim_end());
-    let line = format!("{before}<id {port}>");
-    (!matches(sender, &line, vocabulary).is_empty()).then_some(line)
-}
-
 /// The state of tab completion: each press shows the next match, and after the last one the
 /// original input.
 #[derive(Clone, Debug, PartialEq)]
@@ -153,15 +146,6 @@ mod tests {
         ] {
             let (_, found) = next_words(&Sender::Follow, typed, &vocabulary());
             assert_eq!(found.join(","), words, "{typed}");
-        }
-    }
-
-    #[test]
-    fn a_port_is_taken_for_an_id_only_where_one_is_needed() {
-        let mended = |typed| with_id(&Sender::Follow, typed, &vocabulary());
-        assert_eq!(mended("cluster forget 7001 ").unwrap(), "cluster forget <id 7001>");
-        for typed in ["GET 7001", "CLUSTER FORGET 9", "CLUSTER FORGET <id 7001>", ""] {
-            assert_eq!(mended(typed), None, "{typed}");
         }
     }
 

@@ -10,7 +10,6 @@ use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::completion::with_id;
 use super::screen::{InputError, Screen, ScreenAction, script_line};
 use super::sender::{self, Sender};
 use super::vocabulary::Vocabulary;
@@ -53,19 +52,7 @@ pub fn Prompt(props: &Props) -> Html {
     let must_wait = props.is_settling && !is_asking && screen.continued.is_empty();
     let on_line = Callback::from({
         let (screen, prompt, client) = (screen.clone(), prompt.clone(), client.clone());
-        let vocabulary = props.vocabulary.clone();
-        move |line: String| {
-            let mended = with_id(&screen.sender, &line, &vocabulary);
-            // A task would count the error as a move. Elsewhere, the reply is that of Redis.
-            let sent = mended.as_ref().filter(|_| !vocabulary.commands.is_empty());
-            sent.inspect(|&line| screen.dispatch(ScreenAction::Type(line.clone())));
-            enter(&screen, sent.unwrap_or(&line), (&prompt, is_asking), &client);
-            if mended.is_some() {
-                let note =
-                    t!("Redis needs the long id of a server. Here, <id PORT> stands for it.");
-                screen.dispatch(ScreenAction::Print(vec![t!("(hint) {note}", note)]));
-            }
-        }
+        move |line: String| enter(&screen, &line, (&prompt, is_asking), &client)
     });
     let on_send = Callback::from({
         let (screen, on_line) = (screen.clone(), on_line.clone());

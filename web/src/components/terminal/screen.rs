@@ -8,6 +8,7 @@ use hashslot_core::lab::sandbox::LogEntry;
 use hashslot_core::node::Config;
 use hashslot_core::sim::step::Line;
 use hashslot_lab::shell_line;
+use hashslot_lesson::reader;
 use yew::prelude::*;
 
 use super::completion::Completion;
@@ -325,7 +326,7 @@ pub fn script_line(named: &str) -> Result<String, InputError> {
 
 /// Parses a script line and returns its syntax error, if any.
 fn syntax_error(line: &str) -> Option<InputError> {
-    let error = Line::parse(line).err().filter(|_| !shell_line::is_for_guide(line))?;
+    let error = reader::parse(line).err().filter(|_| !shell_line::is_for_guide(line))?;
     let marks = format!(
         "{}{}",
         " ".repeat(error.column.saturating_sub(1)),

@@ -3,8 +3,9 @@
 
 use hashslot_core::sim::redis_cli::Mode;
 use hashslot_core::sim::step::{Line, Step};
-use hashslot_core::view::typing::{command_usage, verb, verb_usage};
+use hashslot_core::view::typing::{command_usage, verb_usage};
 use hashslot_lab::shell_line;
+use hashslot_lesson::reader::Addressee;
 use hashslot_sim::prompt;
 use hashslot_view::help::{of_command, of_verb};
 
@@ -75,13 +76,14 @@ impl Sender {
     /// nodes have the names that the cards show.
     pub fn line(&self, typed: &str) -> String {
         let typed = typed.trim();
-        match self {
-            _ if Line::has_prompt(typed) || shell_line::is_for_guide(typed) => typed.to_owned(),
-            _ if is_only_a_verb(typed) => format!("$ {typed}"),
-            Sender::Follow => format!("> {typed}"),
-            Sender::All => format!("all> {typed}"),
-            Sender::Node(port) => format!("{}> {typed}", locale::node(*port)),
-            Sender::Named(name) => format!("{name}> {typed}"),
+        match (Addressee::of(typed, false), self) {
+            _ if shell_line::is_for_guide(typed) => typed.to_owned(),
+            (Addressee::Named, _) => typed.to_owned(),
+            (Addressee::Simulator, _) => format!("$ {typed}"),
+            (_, Sender::Follow) => format!("> {typed}"),
+            (_, Sender::All) => format!("all> {typed}"),
+            (_, Sender::Node(port)) => format!("{}> {typed}", locale::node(*port)),
+            (_, Sender::Named(name)) => format!("{name}> {typed}"),
         }
     }
 
@@ -116,22 +118,15 @@ impl Sender {
 
 /// Converts typed text to the answer to a question of redis-cli, unless it is a step.
 pub fn answer(typed: &str) -> Option<String> {
-    let is_step =
-        Line::has_prompt(typed) || is_only_a_verb(typed) || shell_line::is_for_guide(typed);
-    (!is_step).then(|| Step::Answer(typed.to_owned()).to_string())
+    let is_answer =
+        Addressee::of(typed, true) == Addressee::Question && !shell_line::is_for_guide(typed);
+    is_answer.then(|| Step::Answer(typed.to_owned()).to_string())
 }
 
 /// Removes a pasted prompt that equals the terminal's own, so that redirects are followed.
 pub fn without_prompt<'a>(typed: &'a str, prompt: &str) -> &'a str {
     let rest = typed.strip_prefix("redis ").unwrap_or(typed).strip_prefix(prompt);
     rest.filter(|_| Line::is_of_redis_cli(typed)).map_or(typed, str::trim_start)
-}
-
-/// Whether a line begins with a simulator verb that is not also a Redis command.
-fn is_only_a_verb(typed: &str) -> bool {
-    let words: Vec<&str> = typed.split_whitespace().take(2).collect();
-    let is_verb = words.first().is_some_and(|name| verb(name).is_some() && !is_command_too(name));
-    is_verb && command_usage(&words).is_none()
 }
 
 /// Whether a word of a command's usage is typed as it is, unlike a parameter.
@@ -199,6 +194,8 @@ mod tests {
         assert_eq!(Sender::Follow.line("$ kill 7001"), "$ kill 7001");
         assert_eq!(Sender::Node(7000).line("restart 7001"), "$ restart 7001");
         assert_eq!(Sender::Follow.line("config get save"), "> config get save");
+        assert_eq!(Sender::Follow.line("restore zone b"), "$ restore zone b");
+        assert_eq!(Sender::Follow.line("fail over 7004"), "$ fail over 7004");
         assert_eq!(Sender::All.line("7001> GET a"), "7001> GET a");
     }
 
