@@ -197,6 +197,6 @@ fn test(name: &str, source: &str) -> Vec<Diagnostic> {
     for warning in player.warnings() {
         output::to_stderr(&(warning.render_warning(Terminal::stderr().colour) + "\n"));
     }
-    let own = player.lesson().mistakes_among(player.findings(), false);
+    let own = player.mistakes(false);
     if own.is_empty() { player.lesson().mistakes_of_variants(false) } else { own }
 }

@@ -24,6 +24,18 @@ pub fn read_refusal(line: &str) -> Option<&str> {
     line.strip_prefix(REFUSED)
 }
 
+/// Whether the reason of a refusal is that a `run until` has reached its limit.
+pub(crate) fn is_timeout(reason: &str) -> bool {
+    reason.ends_with(" did not come true in time")
+}
+
+/// Explains why `line` has timed out, if it has just been executed and rejected for that `reason`.
+/// The explanation is not part of its output, which lessons compare.
+pub fn explain_timeout(world: &World, line: &Line, reason: Option<&str>) -> Option<String> {
+    let Line::Step(Step::RunUntil { condition, .. }) = line else { return None };
+    reason.is_some_and(is_timeout).then(|| world.explain(condition))
+}
+
 /// The result of executing a step or query.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Output {

@@ -203,6 +203,8 @@ impl Repl {
         }
         lines.extend(self.events_since(from));
         lines.extend(printed.iter().map(|line| sanitize(line)));
+        let missing = transcript::explain_timeout(self.session.world(), line, refusal.as_deref());
+        lines.extend(missing.map(|missing| format!("  note: {missing}")));
         lines.extend(Config::note_on_line(&line.to_string()).map(|note| format!("  note: {note}")));
         Output { lines, refusal }
     }
@@ -302,6 +304,12 @@ mod tests {
         let reply = repl.do_line("kill 7001");
         assert_eq!(reply.lines[0], "  branch 1 begins: kill 7001 at +3.0 s");
         assert_eq!(repl.prompt(), "+3.000 s, branch 1 > ");
+    }
+
+    #[test]
+    fn a_timeout_says_what_is_missing() {
+        let reply = new_repl().do_line("run until 7004 is master within 1s");
+        assert_eq!(reply.lines.last().unwrap(), "  note: 7004 is a replica of 7001");
     }
 
     #[test]

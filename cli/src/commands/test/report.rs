@@ -41,7 +41,10 @@ impl Tested {
 
     /// Attacks the exercises with this `effort`, or not at all.
     pub fn with_attack(player: &Player, is_strict: bool, effort: Option<Effort>) -> Tested {
-        let outcome = Outcome::of(player.lesson(), player.findings(), is_strict);
+        let outcome = match Outcome::of(player.lesson(), player.findings(), is_strict) {
+            Outcome::Failed(mistakes) => Outcome::Failed(player.with_hints(mistakes)),
+            other => other,
+        };
         Tested { outcome, warnings: player.warnings_with(effort) }
     }
 

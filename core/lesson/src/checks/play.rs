@@ -33,6 +33,6 @@ impl Lesson {
     }
 
     fn own_mistakes(&self, is_strict: bool) -> Vec<Diagnostic> {
-        self.mistakes_among(Player::test(self.clone().into()).findings(), is_strict)
+        Player::test(self.clone().into()).mistakes(is_strict)
     }
 }

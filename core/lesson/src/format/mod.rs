@@ -19,6 +19,7 @@ mod config;
 pub(crate) mod diagnostic;
 mod exercise;
 pub(crate) mod expected;
+pub(crate) mod failure;
 pub(crate) mod finding;
 mod front_matter;
 mod goal;
@@ -55,6 +56,7 @@ pub use exercise::{Tool, Ways, is_command_name, is_free_step};
 pub(crate) use exercise::{begins_with, is_free_command};
 pub use expected::trimmed;
 pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
+pub use failure::first_failure;
 pub use finding::{Finding, Flaw, Mismatch, TaskFlaw};
 pub use finding::{error_in, error_of};
 pub use front_matter::{FrontMatter, Stage};
@@ -78,7 +80,7 @@ pub use task::{
     WrittenMove,
 };
 pub(crate) use task::{EVERY_NODE, SlotRole, condition as task_condition};
-pub use update::{ErrorCodes, update};
+pub use update::{ErrorCodes, MergedLine, update, update_with};
 pub use variant::replace_words;
 
 /// A parsed lesson.

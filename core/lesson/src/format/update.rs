@@ -2,7 +2,8 @@
 //!
 //! Lines that still match are kept as written, including wildcards. The others are replaced by the
 //! actual output, escaped where it would parse as a prompt or wildcard. A changed error code is
-//! more significant than changed text, so it must be accepted explicitly.
+//! more significant than changed text, so it must be accepted explicitly. So must a failure that
+//! is probably a slip of the author, such as an unknown command.
 
 use std::borrow::Cow;
 
@@ -13,24 +14,50 @@ use super::Lesson;
 use super::answer::error_code;
 use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, escape, matches};
+use super::failure::Slip;
 use super::finding::{Finding, Mismatch};
 
 /// Whether an update may change expected error codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ErrorCodes {
-    /// A changed error code is an error.
+    /// A changed error code is an error. So is a new unknown command, wrong arity, timeout or
+    /// refusal.
     Keep,
     /// Changed error codes are written to the lesson.
     Accept,
 }
 
+/// A line of a step's new expected output.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum MergedLine {
+    /// An expected line that still matches, as it is written.
+    Kept(String),
+    /// The index of an output line that no expected line matches.
+    New(usize),
+}
+
+/// Writes a step's new expected lines.
+type WriteLines<'a> = &'a dyn Fn(&Mismatch, Vec<MergedLine>) -> Vec<String>;
+
 /// Returns the lesson's source with its expected output rewritten from `findings`. Fails if a block
-/// is unclosed, or if an error code would change under `ErrorCodes::Keep`. Findings about
-/// predictions are ignored.
+/// is unclosed, or if [`ErrorCodes::Keep`] forbids the new output. Findings about predictions are
+/// ignored.
 pub fn update(
     lesson: &Lesson,
     findings: &[Finding],
     codes: ErrorCodes,
+) -> Result<String, Vec<Diagnostic>> {
+    update_with(lesson, findings, codes, &|mismatch, merged| literal(merged, &mismatch.got))
+}
+
+/// Like [`update`], with `write` to format the lines of each step.
+#[doc(hidden)]
+pub fn update_with(
+    lesson: &Lesson,
+    findings: &[Finding],
+    codes: ErrorCodes,
+    write: WriteLines<'_>,
 ) -> Result<String, Vec<Diagnostic>> {
     let mismatches = || {
         findings.iter().filter_map(|finding| match finding {
@@ -49,7 +76,9 @@ pub fn update(
     let lines: Vec<&str> = lesson.source.split('\n').collect();
     let refused: Vec<Diagnostic> = mismatches()
         .filter(|_| codes == ErrorCodes::Keep)
-        .filter_map(|mismatch| changed_code(&lesson.file, &lines, mismatch))
+        .filter_map(|mismatch| {
+            new_slip(lesson, mismatch).or_else(|| changed_code(&lesson.file, &lines, mismatch))
+        })
         .collect();
     if !refused.is_empty() {
         return Err(refused);
@@ -57,11 +86,11 @@ pub fn update(
     let mut in_order: Vec<&Mismatch> = mismatches().collect();
     in_order.sort_by_key(|mismatch| mismatch.line);
     in_order.dedup_by_key(|mismatch| mismatch.line);
-    Ok(rewritten(&lines, &in_order))
+    Ok(rewritten(&lines, &in_order, write))
 }
 
 /// Replaces the expected lines below each step, using the line ending of the step's line.
-fn rewritten(lines: &[&str], mismatches: &[&Mismatch]) -> String {
+fn rewritten(lines: &[&str], mismatches: &[&Mismatch], write: WriteLines<'_>) -> String {
     let mut new: Vec<Cow<str>> = Vec::new();
     let mut copied = 0;
     for mismatch in mismatches {
@@ -75,10 +104,30 @@ fn rewritten(lines: &[&str], mismatches: &[&Mismatch]) -> String {
         copied = mismatch.expected.last().map_or(first, |line| line.line);
         let end = if lines[mismatch.line - 1].ends_with('\r') { "\r" } else { "" };
         let merged = merge(&mismatch.expected, &mismatch.got, mismatch.order);
-        new.extend(merged.into_iter().map(|line| Cow::Owned(line + end)));
+        new.extend(write(mismatch, merged).into_iter().map(|line| Cow::Owned(line + end)));
     }
     new.extend(lines[copied..].iter().copied().map(Cow::Borrowed));
     new.join("\n")
+}
+
+fn literal(merged: Vec<MergedLine>, got: &[String]) -> Vec<String> {
+    let text = |line: MergedLine| match line {
+        MergedLine::Kept(text) => text,
+        MergedLine::New(index) => escape(&got[index]),
+    };
+    merged.into_iter().map(text).collect()
+}
+
+/// Returns a diagnostic if the step printed a slip that the lesson does not expect yet.
+fn new_slip(lesson: &Lesson, mismatch: &Mismatch) -> Option<Diagnostic> {
+    let merged = merge(&mismatch.expected, &mismatch.got, mismatch.order);
+    let (slip, got) = merged.into_iter().find_map(|line| {
+        let MergedLine::New(index) = line else { return None };
+        Some((Slip::in_line(&mismatch.got[index])?, &mismatch.got[index]))
+    })?;
+    let help = format!("got: {got}\nif the lesson should show this, update again with --accept");
+    let length = mismatch.action.to_string().chars().count();
+    Some(lesson.diagnostic(mismatch.line, TextError::new(1, length, slip.message(), help)))
 }
 
 /// Returns a diagnostic if the actual error codes differ from the expected ones. A step without
@@ -128,7 +177,7 @@ enum Move {
 
 /// Returns the new expected lines: as many old ones as still match, with the remaining output
 /// between them.
-fn merge(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<String> {
+fn merge(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<MergedLine> {
     let moves = best_moves(expected, got, order);
     let (mut line, mut output) = (expected.len(), got.len());
     let mut merged = Vec::new();
@@ -137,13 +186,13 @@ fn merge(expected: &[ExpectedLine], got: &[String], order: Order) -> Vec<String>
             Move::Keep { takes } => {
                 line -= 1;
                 output -= takes;
-                merged.push(expected[line].text.clone());
+                merged.push(MergedLine::Kept(expected[line].text.clone()));
             }
             Move::Absorb => output -= 1,
             Move::Remove => line -= 1,
             Move::Write => {
                 output -= 1;
-                merged.push(escape(&got[output]));
+                merged.push(MergedLine::New(output));
             }
         }
     }
@@ -212,7 +261,7 @@ mod tests {
         let expected: Vec<ExpectedLine> =
             expected.iter().map(|text| ExpectedLine::parse(1, text)).collect();
         let got: Vec<String> = got.iter().map(|&line| line.to_owned()).collect();
-        merge(&expected, &got, Order::Ordered)
+        literal(merge(&expected, &got, Order::Ordered), &got)
     }
 
     #[test]

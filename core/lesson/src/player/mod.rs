@@ -78,6 +78,8 @@ pub struct Player {
     activity: Activity,
     /// The steps of solutions that a test has found to come after their goal is reached.
     pub(crate) needless: Vec<Finding>,
+    /// What a test has found out about its failed steps.
+    pub(crate) hints: Vec<crate::checks::hints::Hint>,
     /// The translatable form of each branch's name, keyed by the English name.
     branch_labels: BTreeMap<String, Message>,
 }
@@ -111,6 +113,7 @@ impl Player {
             verdicts: BTreeMap::default(),
             activity,
             needless: Vec::new(),
+            hints: Vec::new(),
             branch_labels: BTreeMap::from([(SOLUTION.to_owned(), Message::plain(SOLUTION))]),
         };
         if mode == Mode::Learn {
@@ -189,7 +192,9 @@ impl Player {
             if ask == RunnerRequest::Done {
                 return player;
             }
+            let known = player.findings().len();
             player.test_on(&ask);
+            player.collect_hint(&ask, known);
         }
     }
 
