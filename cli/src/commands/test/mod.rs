@@ -24,7 +24,8 @@ use hashslot::terminal::sanitize;
 use hashslot::{file, profile};
 use hashslot_core::base::Document;
 use hashslot_core::lab::Player;
-use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version, update};
+use hashslot_core::lesson::{Diagnostic, ErrorCodes, Lesson, Version};
+use hashslot_lab::authoring::{Updated, update_output};
 use hashslot_lesson::checks::Effort;
 
 use crate::errln;
@@ -51,8 +52,10 @@ Examples:
                                            on real nodes: needs redis-server 7.0
   hashslot test a-master-dies --on docker  in containers of a Docker engine
 
---update prints what it changes. Lines that still match stay as they are, wildcards too. It refuses
-to change an error code without --accept. You must correct wrong predictions yourself.
+--update prints what it changes. Lines that still match stay as they are, wildcards too. New lines get
+wildcards for node ids and random numbers, and long output is cut. It needs --accept to change an
+error code, or to record an unknown command, a wrong number of arguments, a wait that timed out or a
+refused step. It changes nothing while the lesson has another mistake, such as a wrong prediction.
 
 Exit codes:
   0  every lesson is right; warnings do not count
@@ -68,7 +71,7 @@ pub struct TestArgs {
     /// Rewrite expected output that differs
     #[arg(long, requires = "files")]
     update: bool,
-    /// With --update: change error codes, too
+    /// With --update: change error codes, too, and record unknown commands, timeouts and refusals
     #[arg(long, requires = "update")]
     accept: bool,
     /// Fail also if the output of $ why, $ events or $ facts differs; otherwise that is a note
@@ -148,22 +151,23 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
     let mut report = Report::new(form, lessons.len());
     for found in &lessons {
         report.begin(&found.name);
+        let broken = found.path.as_deref().map(broken_references).unwrap_or_default();
         let Tested { outcome, warnings } = match &found.path {
-            Some(path) if args.update => rewrite(found, path, codes)?,
+            Some(path) if args.update && broken.is_empty() => rewrite(found, path, codes)?,
             _ if args.seed.is_some() || args.seeds.is_some() => with_seeds(found, args),
             _ if args.search => with_search(found, args),
             _ => check(found, args)?,
         };
-        let broken = found.path.as_deref().map(broken_references).unwrap_or_default();
         let outcome = match outcome {
             Outcome::Passed(_) if !broken.is_empty() => Outcome::Failed(broken),
             Outcome::Failed(wrong) => Outcome::Failed([wrong, broken].concat()),
-            Outcome::Updated { changes, left } => {
-                Outcome::Updated { changes, left: [left, broken].concat() }
-            }
             other => other,
         };
+        let is_held_back = args.update && matches!(outcome, Outcome::Failed(_));
         report.add(&found.name, Tested { outcome, warnings })?;
+        if is_held_back && !args.json {
+            errln!("note: {} was not changed\n", sanitize(&found.name));
+        }
     }
     report.end()?;
     args.files.iter().map(Path::new).filter(|path| path.is_dir()).for_each(check_needs);
@@ -213,14 +217,7 @@ fn check(found: &LessonSource, args: &TestArgs) -> Result<Tested, Failure> {
         Ok(lesson) => lesson,
     };
     Ok(match args.on.real() {
-        None => {
-            let Tested { outcome, warnings } =
-                Tested::of(&Player::test(Arc::clone(&lesson)), args.strict);
-            let of_variants =
-                outcome.findings().is_empty().then(|| lesson.mistakes_of_variants(args.strict));
-            let failed = of_variants.filter(|found| !found.is_empty());
-            Tested { outcome: failed.map_or(outcome, Outcome::Failed), warnings }
-        }
+        None => with_variants(&Player::test(lesson), args.strict),
         Some(real) => {
             let found = live::play_on(real, args.image.as_deref(), args.allow_outside, &lesson)?;
             Tested {
@@ -229,6 +226,15 @@ fn check(found: &LessonSource, args: &TestArgs) -> Result<Tested, Failure> {
             }
         }
     })
+}
+
+/// Returns the result of a finished test. If it passed, the lesson's variants are tested too.
+fn with_variants(player: &Player, is_strict: bool) -> Tested {
+    let Tested { outcome, warnings } = Tested::of(player, is_strict);
+    let of_variants =
+        outcome.findings().is_empty().then(|| player.lesson().mistakes_of_variants(is_strict));
+    let failed = of_variants.filter(|found| !found.is_empty());
+    Tested { outcome: failed.map_or(outcome, Outcome::Failed), warnings }
 }
 
 /// Parses a lesson and tests it with the seeds from `--seed` or `--seeds`.
@@ -267,14 +273,14 @@ fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Teste
         Err(mistakes) => return Ok(Tested::broken(mistakes)),
     };
     let player = Player::test(Arc::clone(&lesson));
-    let new = match update(&lesson, player.findings(), codes) {
-        Ok(new) => new,
+    let Updated { text: new, warnings: new_errors } = match update_output(&player, codes) {
+        Ok(updated) => updated,
         Err(refused) => {
             return Ok(Tested { outcome: Outcome::Failed(refused), warnings: player.warnings() });
         }
     };
     if new == lesson.source {
-        return Ok(Tested::of(&player, true));
+        return Ok(with_variants(&player, false));
     }
     let unchanged = |why: &str| Failure::new(format!("{} was not changed: {why}", path.display()));
     // Replace the file only if the new text still parses as a lesson.
@@ -290,7 +296,10 @@ fn rewrite(found: &LessonSource, path: &Path, codes: ErrorCodes) -> Result<Teste
     }
     file::replace(path, &bytes).map_err(|error| unchanged(&error.to_string()))?;
     let changes = Change::between(&lesson.source, &new);
-    let Tested { outcome, warnings } = Tested::of(&Player::test(Arc::new(updated)), true);
+    let Tested { outcome, warnings } = with_variants(&Player::test(Arc::new(updated)), false);
     let left = outcome.findings().to_vec();
-    Ok(Tested { outcome: Outcome::Updated { changes, left }, warnings })
+    Ok(Tested {
+        outcome: Outcome::Updated { changes, left },
+        warnings: [warnings, new_errors].concat(),
+    })
 }

@@ -20,12 +20,13 @@ mod requests;
 mod runs;
 mod sandbox;
 mod task;
+mod update;
 
 use std::ops::Range;
 
 use hashslot_lesson::Player;
 use hashslot_lesson::checks::samples::{self, QUESTION, QUIZ_OPTIONS};
-use hashslot_lesson::format::{Diagnostic, ErrorCodes, Finding, Lesson, update};
+use hashslot_lesson::format::{Diagnostic, Finding, Lesson};
 use hashslot_sim::step::Line;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +39,8 @@ pub use recording::RecordedStep;
 pub use requests::AuthorRequest;
 use runs::Runs;
 pub use samples::NEW_LESSON;
+#[doc(hidden)]
+pub use update::{Updated, update_output};
 
 /// The result of testing a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,7 +98,7 @@ pub fn check(text: &str) -> Report {
     };
     let player = Player::test(lesson.into());
     let (lesson, findings) = (player.lesson(), player.findings());
-    let mut mistakes = lesson.mistakes_among(findings, false);
+    let mut mistakes = player.mistakes(false);
     if mistakes.is_empty() {
         mistakes = lesson.mistakes_of_variants(false);
     }
@@ -141,7 +144,7 @@ pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
         Action::Incident(steps) => incident::of_recording(&place, &parse_lines(steps)?),
         Action::UpdateOutput => {
             let player = Player::test(parse(text)?.into());
-            let updated = update(player.lesson(), player.findings(), ErrorCodes::Accept);
+            let updated = update::with_wildcards(&player);
             let text = updated.map_err(|mistakes| first_mistake(&mistakes))?;
             Ok(Edit { text, selection: None, is_new_lesson: false })
         }

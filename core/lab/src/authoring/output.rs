@@ -7,12 +7,16 @@ use hashslot_sim::World;
 /// Longer output is cut to `LINES_KEPT` lines and `...`.
 const LINES_MAX: usize = 30;
 const LINES_KEPT: usize = 10;
+/// The line that makes the order of the lines below it free.
+pub const UNORDERED: &str = "unordered";
+/// The number of digits to which `redis-cli --cluster` abbreviates a node id.
+const SHORT_ID_LENGTH: usize = 8;
 
 /// Returns printed lines as expected output, with wildcards for node ids.
 pub fn written(printed: &[String], world: &World) -> Vec<String> {
     let write = |line: &String| match escape(line.trim_end()) {
         literal if literal.starts_with('\\') => literal,
-        line => with_id_wildcards(&line, world),
+        line => with_short_id_wildcards(with_id_wildcards(&line, world), world),
     };
     trimmed(printed).iter().map(write).collect()
 }
@@ -29,6 +33,16 @@ pub fn with_id_wildcards(text: &str, world: &World) -> String {
     }
 }
 
+/// Replaces each abbreviated node id, as in `(07c37dfe...)`, by `<any>`.
+fn with_short_id_wildcards(line: String, world: &World) -> String {
+    if !line.contains("...)") {
+        return line;
+    }
+    world.node_ids().fold(line, |line, (_, id)| {
+        line.replace(&format!("({}...)", &id.to_string()[..SHORT_ID_LENGTH]), "(<any>...)")
+    })
+}
+
 /// Merges one step's outputs under several RNG seeds into one expected output. If they differ in
 /// more than numbers and line order, `outputs[0]` (the lesson's own seed) is the basis.
 pub fn expected(outputs: &[Vec<String>]) -> Vec<String> {
@@ -41,7 +55,7 @@ pub fn expected(outputs: &[Vec<String>]) -> Vec<String> {
         return shortened(lines);
     }
     match merged(&outputs.iter().map(sorted).collect::<Vec<_>>()) {
-        Some(lines) => ["unordered".to_owned()].into_iter().chain(shortened(lines)).collect(),
+        Some(lines) => [UNORDERED.to_owned()].into_iter().chain(shortened(lines)).collect(),
         None => shortened(common_ends(outputs)),
     }
 }
@@ -62,7 +76,8 @@ fn common_ends(outputs: &[Vec<String>]) -> Vec<String> {
     [&own[..head], &["...".to_owned()], &own[own.len() - tail..]].concat()
 }
 
-fn shortened(mut lines: Vec<String>) -> Vec<String> {
+/// Cuts long output to its first lines and `...`.
+pub fn shortened(mut lines: Vec<String>) -> Vec<String> {
     if lines.len() > LINES_MAX {
         lines.truncate(LINES_KEPT);
         lines.retain(|line| line != "...");

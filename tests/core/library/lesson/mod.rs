@@ -8,3 +8,4 @@ mod intent;
 mod level_rules;
 mod parser;
 mod runner;
+mod update;
