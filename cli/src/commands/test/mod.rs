@@ -52,10 +52,11 @@ Examples:
                                            on real nodes: needs redis-server 7.0
   hashslot test a-master-dies --on docker  in containers of a Docker engine
 
---update prints what it changes. Lines that still match stay as they are, wildcards too. New lines get
-wildcards for node ids and random numbers, and long output is cut. It needs --accept to change an
-error code, or to record an unknown command, a wrong number of arguments, a wait that timed out or a
-refused step. It changes nothing while the lesson has another mistake, such as a wrong prediction.
+--update prints what it changes. Lines that still match stay as they are, wildcards too. New lines
+get wildcards for node ids and random numbers, and long output is cut. It needs --accept to change
+an error code, or to record an unknown command, a wrong number of arguments, a wait that timed out
+or a refused step. It changes nothing while the lesson has another mistake, such as a wrong
+prediction.
 
 Exit codes:
   0  every lesson is right; warnings do not count
