@@ -11,6 +11,8 @@ const LINES_KEPT: usize = 10;
 pub const UNORDERED: &str = "unordered";
 /// The number of digits to which `redis-cli --cluster` abbreviates a node id.
 const SHORT_ID_LENGTH: usize = 8;
+/// The number of digits of a Unix time in milliseconds.
+const TIMESTAMP_LENGTH: usize = 13;
 
 /// Returns printed lines as expected output, with wildcards for node ids.
 pub fn written(printed: &[String], world: &World) -> Vec<String> {
@@ -94,8 +96,13 @@ pub fn merged(outputs: &[Vec<String>]) -> Option<Vec<String>> {
         let all: Vec<Vec<&str>> = outputs.iter().map(|lines| tokens(&lines[index])).collect();
         let first =
             all.first().filter(|first| all.iter().all(|tokens| tokens.len() == first.len()))?;
+        // CLUSTER NODES rounds some times to seconds, so a few seeds often agree on them by chance.
+        let is_node_line = own[index].starts_with("<id ");
+        let is_time =
+            |token: &str| is_node_line && token.len() == TIMESTAMP_LENGTH && is_number(token);
         let token =
             |(at, &token): (usize, &&str)| match all.iter().all(|tokens| tokens[at] == token) {
+                true if is_time(token) => Some("<int>".to_owned()),
                 true => Some(token.to_owned()),
                 false => all.iter().all(|tokens| is_number(tokens[at])).then(|| "<int>".to_owned()),
             };
@@ -126,4 +133,17 @@ fn tokens(mut line: &str) -> Vec<&str> {
         line = &line[length..];
     }
     tokens
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_in_cluster_nodes_is_a_wildcard_even_if_all_seeds_agree() {
+        let lines = ["<id 7000> :7000@17000 master - 0 1767225607000 1", "(integer) 1767225607000"];
+        let output = lines.map(str::to_owned).to_vec();
+        let wanted = ["<id 7000> :7000@17000 master - 0 <int> 1", lines[1]];
+        assert_eq!(expected(&[output.clone(), output]), wanted);
+    }
 }
