@@ -66,10 +66,12 @@ impl Play {
             return Ok(());
         }
 
-        for (wanted, &check) in goal.wanted.iter().zip(&state.checks) {
+        let line = |(wanted, &check): (&GoalCondition, &Check)| {
             let sign = if check == Check::Met { 'x' } else { ' ' };
-            self.screen.say(&format!("[{sign}] {}", line_of(goal, wanted, check)))?;
-        }
+            format!("[{sign}] {}", line_of(goal, wanted, check))
+        };
+        self.screen.say_list(&Vec::from_iter(goal.wanted.iter().zip(&state.checks).map(line)))?;
+
         if let Some((_, note)) = state.note.and_then(|note| goal.notes.get(note)) {
             self.screen.say(&note.plain_text())?;
         }

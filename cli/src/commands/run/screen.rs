@@ -63,9 +63,14 @@ impl Screen {
 
     /// Prints a message to the user. Does nothing in JSON mode.
     pub fn say(&self, text: &str) -> io::Result<()> {
+        self.say_list(&[text.to_owned()])
+    }
+
+    /// Prints messages without blank lines between them.
+    pub fn say_list(&self, texts: &[String]) -> io::Result<()> {
         let Screen::Text { terminal, .. } = self else { return Ok(()) };
         let mut out = output::stdout();
-        for line in prose::sentence(text, terminal, "  ") {
+        for line in texts.iter().flat_map(|text| prose::sentence(text, terminal, "  ")) {
             writeln!(out, "{line}")?;
         }
         writeln!(out)

@@ -165,7 +165,7 @@ pub enum RequestKind {
     /// Returns the mesh at the displayed time, with the contents of one message.
     #[doc(hidden)]
     Mesh { opened: Option<MessageId> },
-    /// Returns the script lines that a click or a drag stands for now. `new_node` is the port for a
+    /// Returns the script lines of a click or a drag at this moment. `new_node` is the port for a
     /// node that it adds; `None` for the next free one.
     #[doc(hidden)]
     Steps { what: Move, new_node: Option<u16> },

@@ -26,6 +26,8 @@ struct LineDriver<'a> {
     printed: Vec<String>,
     /// The view state after the last request, unless the cursor has moved since.
     shown: Option<Box<ViewState>>,
+    /// The node of the prompt `>` after the last step, which the cursor has yet to reach.
+    cli_at: Option<u16>,
     has_acted: bool,
 }
 
@@ -38,6 +40,7 @@ impl Workspace {
             viewpoint,
             printed: Vec::new(),
             shown: None,
+            cli_at: None,
             has_acted: false,
         };
         let result = match reader.read(&line.text, None, &mut driver) {
@@ -55,7 +58,7 @@ impl Workspace {
         response
     }
 
-    /// The steps that a move stands for now. `new_node` is the port for a node that it adds.
+    /// The steps of a move at this moment. `new_node` is the port for a node that it adds.
     pub(crate) fn steps_of(
         &self,
         what: &Move,
@@ -82,7 +85,8 @@ impl LineDriver<'_> {
 
         let response = self.workspace.handle_and_wait(request, self.viewpoint)?;
         self.has_acted = true;
-        let ResponseKind::Did { printed, shown, .. } = response else { return Ok(()) };
+        let ResponseKind::Did { printed, shown, cli_at } = response else { return Ok(()) };
+        self.cli_at = Some(cli_at);
         self.printed.extend(printed);
         let refusal = self.shown.insert(shown).refusal.clone();
         refusal.map_or(Ok(()), |hint| Err(Message::verbatim(hint).into()))
@@ -124,7 +128,8 @@ impl LineDriver<'_> {
         let mut shown =
             self.shown.unwrap_or_else(|| self.workspace.view_state(self.viewpoint).into());
         shown.refusal = refusal;
-        Ok(ResponseKind::Did { printed: self.printed, cli_at: shown.cli_at, shown })
+        let cli_at = self.cli_at.unwrap_or(shown.cli_at);
+        Ok(ResponseKind::Did { printed: self.printed, cli_at, shown })
     }
 }
 

@@ -206,6 +206,8 @@ impl<'a> Attempt<'a> {
                 self.check_held(condition, *held)
             }
             _ if evidence.holds(wanted) => Check::Met,
+            // It is 0 or 1, which says no more than the check mark.
+            ConditionKind::Count(it) if matches!(it.measure, Measure::Stopped(_)) => Check::Open,
             ConditionKind::Count(wanted) => match evidence.measure(wanted.measure) {
                 count if wanted.measure.only_grows() && count > *wanted.range.end() => {
                     Check::Exceeded(count)

@@ -135,6 +135,13 @@ fn target(address: &str) -> Arg {
 
 fn of_count(wanted: &Comparison) -> Message {
     let name = name_of(wanted.measure);
+    if let Measure::Stopped(node) = wanted.measure {
+        return match wanted.range.contains(&1) {
+            true => message!("{node} is stopped", node),
+            false => message!("{node} is running", node),
+        };
+    }
+
     match (*wanted.range.start(), *wanted.range.end()) {
         (0, 0) => message!("{name}: none", name),
         (0, count) => message!("{name}: at most {count}", name, count),

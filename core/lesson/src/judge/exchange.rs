@@ -30,6 +30,21 @@ impl Exchange {
     pub fn is_redirect(&self) -> bool {
         matches!(self.error_code(), Some("MOVED" | "ASK"))
     }
+
+    /// The lines of a reply to MGET, with its values in the given order; `None` for an error.
+    pub fn mget_lines(&self, order: &[usize]) -> Option<Vec<String>> {
+        let Some(Reply::Array(values)) = &self.reply else { return None };
+        let values =
+            order.iter().map(|&index| values.get(index).cloned()).collect::<Option<_>>()?;
+        Some(lines_of(&Reply::Array(values), &[Bytes::from_static(b"MGET")]))
+    }
+}
+
+/// The `reply` to `command`, as redis-cli prints it.
+fn lines_of(reply: &Reply, command: &[Bytes]) -> Vec<String> {
+    let text = print_reply(reply, PrintForm::of_call(command));
+    let lines = text.trim_end_matches('\n').split('\n');
+    lines.map(|line| line.trim_end_matches('\r').to_owned()).collect()
 }
 
 /// Collects the exchanges of one command from the notes of its client.
@@ -73,9 +88,7 @@ impl Exchanges {
         };
 
         let Some(node) = node else { return };
-        let text = print_reply(&reply, PrintForm::of_call(&self.command));
-        let lines = text.trim_end_matches('\n').split('\n');
-        let lines = lines.map(|line| line.trim_end_matches('\r').to_owned()).collect();
+        let lines = lines_of(&reply, &self.command);
         self.all.push(Exchange { node: port_of(node), reply: Some(reply), lines });
     }
 }

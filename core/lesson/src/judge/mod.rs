@@ -13,6 +13,7 @@ pub(crate) mod released;
 pub mod scripted;
 pub(crate) mod shortfall;
 mod slip;
+mod spelling;
 
 use std::ops::ControlFlow;
 

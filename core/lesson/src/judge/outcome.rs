@@ -12,8 +12,9 @@ use hashslot_store::Reply;
 
 use super::exchange::{Exchange, Exchanges};
 use super::slip::{ManagerEffect, had_no_effect};
+use super::spelling::{key_positions, spells};
 use crate::format::{
-    ConditionKind, Goal, GoalCondition, Ids, StepUse, begins_with, error_in, is_answer, sender_of,
+    ConditionKind, Goal, GoalCondition, Ids, StepUse, error_in, is_answer, sender_of,
 };
 use crate::transcript::{self, Output};
 
@@ -141,7 +142,7 @@ impl StepOutcome {
     /// the command got there, unless the condition names a client such as `app>`.
     pub(crate) fn answers(&self, wanted: &GoalCondition) -> bool {
         let ConditionKind::Answer { client, words, output } = &wanted.what else { return false };
-        let sends = |step: &Step| step.sent_command().is_some_and(|args| begins_with(&args, words));
+        let sends = |step: &Step| step.sent_command().is_some_and(|args| spells(&args, words));
         if !sends(&self.step) && !sends(&self.with_id_args) {
             return false;
         }
@@ -155,9 +156,15 @@ impl StepOutcome {
         };
         let mut exchanges = self.exchanges().iter().filter(is_from_right_place);
 
+        let mget = self.step.sent_command().filter(|args| args[0].eq_ignore_ascii_case(b"mget"));
+        let order = mget.and_then(|args| key_positions(&args, words));
+        let is_wanted = |exchange: &Exchange| {
+            let reordered = order.as_deref().and_then(|order| exchange.mget_lines(order));
+            is_answer(output, reordered.as_ref().unwrap_or(&exchange.lines), &mut Ids::default())
+        };
+
         // Only the output has pushed messages, and the effect of a filter such as `| grep`.
-        exchanges.any(|exchange| is_answer(output, &exchange.lines, &mut Ids::default()))
-            || self.prints_answer(wanted)
+        exchanges.any(is_wanted) || self.prints_answer(wanted)
     }
 
     /// The MOVED and ASK replies to the step, whether or not they were followed. Those that a

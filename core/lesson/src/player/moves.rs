@@ -14,7 +14,7 @@ const JOIN_WAIT: SimDuration = SimDuration::from_secs(5);
 
 #[doc(hidden)]
 impl Player {
-    /// The steps that `what` stands for now, in any activity. `new_node` is the port for a node
+    /// The steps of `what` at this moment, in any activity. `new_node` is the port for a node
     /// that it adds outside a level; `None` for the next free one.
     pub fn expand(&self, what: &Move, new_node: Option<Port>) -> Result<Vec<Step>, Refusal> {
         // The first step at a goal forks from the end of the main run, whatever is displayed.

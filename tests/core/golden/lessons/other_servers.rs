@@ -86,7 +86,9 @@ fn step_of<'a>(finding: &Finding, lines: &[&'a str]) -> &'a str {
         | Finding::Task { line, .. }
         | Finding::OtherSlot { option: line, .. } => *line,
     };
-    let is_step = |text: &&&str| Line::has_prompt(text) || text.starts_with("when:");
+    let is_step = |text: &&&str| {
+        Line::has_prompt(text) || text.starts_with("when:") || text.starts_with("then:")
+    };
     let mut above = lines[..line].iter().rev().take_while(|text| !text.starts_with("```"));
     above.find(is_step).or_else(|| lines[line..].iter().find(is_step)).unwrap()
 }

@@ -37,7 +37,7 @@ fn a_wrong_line_is_reported_at_its_place() {
         ("every: 5s job> PING", "there is no client `job`"),
         ("gone: m1", "these are not ports"),
         ("gone: 7009", "there is no node 7009"),
-        ("when: 7000 cluster ok", "this does not say what must work again"),
+        ("when: 7000 cluster ok for 5s", "this does not say what must work again"),
         ("when: GET foo answers OK", "this does not say what must work again"),
         ("keep:", "a key is missing"),
         (

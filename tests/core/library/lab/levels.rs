@@ -168,7 +168,7 @@ fn the_mistakes_of_a_task_are_named() {
     let good = "tools: stop\nwhen: stopped nodes >= 1\nsolution: kill 7000";
     assert_eq!(level_with(good), "");
     for (old, new, message) in [
-        ("stop\n", "smash\n", "`smash` is not a gesture"),
+        ("stop\n", "smash\n", "`smash` is not a verb, a command or a gesture"),
         ("stopped nodes", "stoped nodes", "did you mean `stopped nodes`?"),
         (">= 1", ">= 2", "the solution does not finish this task"),
         (">= 1", "= 0", "this task is done by waiting"),

@@ -180,9 +180,54 @@ fn a_task_allows_verbs_commands_and_redis_cli() {
 }
 
 #[test]
+fn a_command_counts_in_each_spelling_that_means_the_same_to_redis() {
+    let lock = "Lock.\ntools: SET\nlimit: 3\nwhen: SET k v EX 10 NX answers OK\n\
+        solution: > SET k v EX 10 NX";
+    for line in ["> set k v ex 10 nx", "> SET k v NX EX 10"] {
+        assert_eq!(cost(lock, &[line]), Some(1), "{line}");
+    }
+    for line in
+        ["> SET k V EX 10 NX", "> SET k v EX 11 NX", "> SET k v EX 10", "> SET j v NX EX 10"]
+    {
+        assert_eq!(cost(lock, &[line]), None, "{line}");
+    }
+
+    let both = "Store.\ntools: MSET\nlimit: 3\n\
+        when: MGET {k}a {k}b answers 1) \"1\"\n    2) \"2\"\n\
+        solution: > MSET {k}a 1 {k}b 2\nsolution: > MGET {k}a {k}b";
+    assert_eq!(cost(both, &["> MSET {k}a 1 {k}b 2", "> MGET {k}b {k}a"]), Some(1));
+    assert_eq!(cost(both, &["> MSET {k}a 2 {k}b 1", "> MGET {k}b {k}a"]), None);
+}
+
+#[test]
+fn a_read_is_free_also_through_redis_cli_or_with_the_flag_admin() {
+    let goal = "Drain.\ntools: redis-cli\nlimit: 1\nwhen: 7000> SET hello 1 answers OK\n\
+        solution: redis-cli -p 7000 SET hello 1";
+    let lines = [
+        "7000> CLIENT LIST",
+        "7000> CONFIG GET maxmemory",
+        "redis-cli -p 7000 CLUSTER INFO",
+        "redis-cli -p 7000 SET hello 1",
+    ];
+    assert_eq!(cost(goal, &lines), Some(1));
+}
+
+#[test]
+fn a_value_that_the_instruction_names_must_matter() {
+    let goal = "Sell the seat to Finn.\ntools: SET\nlimit: 1\nwhen: SET seat answers OK\n\
+        solution: > SET seat finn";
+    assert_eq!(
+        warnings("goal", goal),
+        ["this goal names finn, but `> SET seat finnx` meets it too"]
+    );
+    assert_eq!(warnings("goal", &goal.replace("seat answers", "seat finn answers")), [""; 0]);
+    assert_eq!(warnings("goal", &format!("{goal}\nalso: another name\n  > SET seat bob")), [""; 0]);
+}
+
+#[test]
 fn an_older_instruction_may_begin_a_line_with_a_new_key() {
-    let goal = lesson("goal", &DEAD_NODE.replacen('\n', "\nnote: be quick.\nthen: ask.\n", 1));
-    assert!(goal_of(&goal).task.plain_text().contains("then: ask."));
+    let goal = lesson("goal", &DEAD_NODE.replacen('\n', "\nnote: be quick.\nalso: ask.\n", 1));
+    assert!(goal_of(&goal).task.plain_text().contains("also: ask."));
 }
 
 #[test]

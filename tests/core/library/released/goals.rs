@@ -2,13 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ViewState};
+use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, Pause, RequestKind, ViewState};
 use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
+use hashslot_core_tests::root;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::goal::Check;
 use serde::{Deserialize, Serialize};
 
 use super::{assert_state, read, releases, stored};
+use crate::lab::links::forged;
 
 /// A step that no goal counts.
 const LOOK: &str = "7001> DBSIZE";
@@ -185,4 +187,65 @@ fn a_stored_attempt_at_a_goal_has_the_same_verdict() {
         checked += found.len();
     }
     assert!(checked >= 14, "{checked} links");
+}
+
+/// The released exercises accepted each of these changes to a stored link. Today's do not.
+#[test]
+fn work_that_met_the_released_requirements_keeps_its_mark() {
+    for (name, right, wrong) in [
+        ("goals-gossip-reached", "FORGET <id 7006>", "FORGET <id 7000>"),
+        ("level-move-a-slot", "2326 IMPORTING <id 7000>", "2326 IMPORTING <id 7002>"),
+    ] {
+        let stored = read(&root().join(format!("tests/released/62058529/links/{name}.txt")));
+        let changed = forged(stored.trim(), |saved| {
+            let text = saved.to_string();
+            assert!(text.contains(right), "{name}");
+            *saved = serde_json::from_str(&text.replace(right, wrong)).unwrap();
+        });
+        let marks =
+            |lab: &mut TestLab, link: &str| lab.open("stored", link).shown.lesson.verdicts.clone();
+        let earned = marks(&mut TestLab::new(), &stored);
+
+        let mut lab = TestLab::new();
+        assert_eq!(marks(&mut lab, &changed), earned, "{name}");
+        assert_eq!(marks(&mut TestLab::new(), &lab.link()), earned, "{name}, saved again");
+    }
+}
+
+/// The requirements of each exercise in `source`, as they are written.
+fn requirements(source: &str) -> Vec<String> {
+    let (mut all, mut is_inside, mut is_requirement) = (Vec::<String>::new(), false, false);
+    for line in source.lines() {
+        if line.starts_with("```") {
+            is_inside = ["```goal", "```level-task"].contains(&line);
+            all.extend(is_inside.then(String::new));
+        }
+
+        let has_key = line.starts_with("when:") || line.starts_with("then:");
+        is_requirement = is_inside && (has_key || is_requirement && line.starts_with(' '));
+        if is_requirement {
+            all.last_mut().unwrap().extend([line, "\n"]);
+        }
+    }
+    all
+}
+
+#[test]
+fn the_migration_has_the_released_requirements_of_each_changed_exercise() {
+    let mut sections = Vec::new();
+    for (folder, builtins) in [("lessons", BUILTIN_LESSONS), ("levels", BUILTIN_LEVELS)] {
+        let mut builtins = Vec::from_iter(builtins);
+        builtins.sort_by_key(|builtin| builtin.file);
+        for builtin in builtins {
+            let path = root().join("tests/released/62058529").join(folder).join(builtin.file);
+            let released = if path.exists() { requirements(&read(&path)) } else { Vec::new() };
+            let pairs = released.into_iter().zip(requirements(builtin.source));
+            for (index, (then, _)) in pairs.enumerate().filter(|(_, (then, now))| then != now) {
+                sections.push(format!("# {} {}\n{then}", builtin.id, index + 1));
+            }
+        }
+    }
+
+    let table = read(&root().join("core/lab/src/replay/requirements.txt"));
+    assert_eq!(table, sections.join("\n"));
 }

@@ -48,7 +48,11 @@ fn is_meant_to_be_typed(code: &str) -> bool {
 
 fn check_line(player: &Player, block: &Block, code: &str) -> Result<(), Refusal> {
     let world = player.session().world();
-    let line = match reader::read(code, Some(&ClientName::Cli), world) {
+    // `PORT` stands for a node that the learner has yet to find.
+    let any_port = world.servers().next().map(|(_, port, _)| port.to_string());
+    let code = code.replace(" PORT", &format!(" {}", any_port.unwrap_or_default()));
+
+    let line = match reader::read(&code, Some(&ClientName::Cli), world) {
         Ok(reading) => match reading.input {
             Input::Line(line) => line,
             // Whether a gesture is offered depends on the steps before it.

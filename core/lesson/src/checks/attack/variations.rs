@@ -21,6 +21,8 @@ enum Operand {
     Id(Port),
     Key(Bytes),
     Slot(Slot),
+    /// An argument that is a word in lowercase, such as a value or the name of a member.
+    Word(String),
 }
 
 impl Attack<'_, '_> {
@@ -35,10 +37,16 @@ impl Attack<'_, '_> {
         let moves: Vec<&Move> = self.exercise.solution.iter().map(|it| &it.what).collect();
         let operands: BTreeSet<Operand> = moves.iter().flat_map(|it| operands_of(it)).collect();
         let text = self.exercise.text.plain_text();
-        let listed = self.exercise.ways.also.iter().map(|way| lines_of(&way.moves));
-        let right_ways: Vec<_> = listed.chain([lines_of(self.exercise.solution)]).collect();
 
-        for named in operands.iter().filter(|operand| is_named(&text, &operand.name())) {
+        // An author declares that an operand does not matter by listing a right way without it.
+        let right_ways = self.exercise.ways.also.iter().chain(&self.exercise.ways.shortcuts);
+        let matters = |operand: &&Operand| {
+            let uses = |written: &WrittenMove| operands_of(&written.what).contains(*operand);
+            is_named(&text, &operand.name())
+                && right_ways.clone().all(|way| way.moves.iter().any(uses))
+        };
+
+        for named in operands.iter().filter(matters) {
             // A swap for another thing that the exercise is about is another exercise.
             let is_new =
                 |other: &Operand| !operands.contains(other) && !is_named(&text, &other.name());
@@ -46,7 +54,7 @@ impl Attack<'_, '_> {
             for other in self.others_than(named).into_iter().filter(is_new).take(most) {
                 let lines: Vec<String> =
                     moves.iter().map(|what| swapped(what, named, &other).to_string()).collect();
-                if !right_ways.contains(&lines) && self.player.try_lines(&lines).stars > 0 {
+                if self.player.try_lines(&lines).stars > 0 {
                     self.warn_of_swap(named, &lines);
                     break;
                 }
@@ -62,6 +70,7 @@ impl Attack<'_, '_> {
             Operand::Slot(slot) => {
                 Vec::from_iter(Slot::new(u64::from(slot.number() ^ 1)).map(Operand::Slot))
             }
+            Operand::Word(word) => vec![Operand::Word(format!("{word}x"))],
             // The other key is in the same slot, so that no redirect decides the trial.
             Operand::Key(key) => {
                 let name = String::from_utf8_lossy(key);
@@ -125,15 +134,16 @@ impl Operand {
             Operand::Node(port) | Operand::Id(port) => port.to_string(),
             Operand::Key(key) => String::from_utf8_lossy(key).into_owned(),
             Operand::Slot(slot) => slot.number().to_string(),
+            Operand::Word(word) => word.clone(),
         }
     }
 }
 
-/// Whether `name` is a whole word of `text`.
+/// Whether `name` is a whole word of `text`, in any case: the story's Finn is the value `finn`.
 fn is_named(text: &str, name: &str) -> bool {
     let is_edge = |sign: char| !sign.is_ascii_alphanumeric() && !"{}".contains(sign);
     let is_gap = |sign: char| sign.is_whitespace() || !sign.is_ascii() && !name.contains(sign);
-    text.split(is_gap).any(|word| word.trim_matches(is_edge) == name)
+    text.split(is_gap).any(|word| word.trim_matches(is_edge).eq_ignore_ascii_case(name))
 }
 
 fn operands_of(what: &Move) -> Vec<Operand> {
@@ -204,6 +214,10 @@ fn visit_step(step: &Step, replace: &mut impl FnMut(Operand) -> Operand) -> Step
         let operand = match slot.filter(|_| has_slots) {
             Some(slot) => Operand::Slot(slot),
             None if !arg.is_empty() && keys.contains(arg) => Operand::Key(arg.clone()),
+            // A single letter is a filler, and any instruction has the word "a".
+            None if arg.len() > 1 && arg.iter().all(u8::is_ascii_lowercase) => {
+                Operand::Word(String::from_utf8_lossy(arg).into_owned())
+            }
             None => continue,
         };
         *arg = match replace(operand) {
@@ -237,6 +251,6 @@ fn visit_text(step: &Step, replace: &mut impl FnMut(Operand) -> Operand) -> Step
 fn port_in(operand: Operand, otherwise: Port) -> Port {
     match operand {
         Operand::Node(port) | Operand::Id(port) => port,
-        Operand::Key(_) | Operand::Slot(_) => otherwise,
+        Operand::Key(_) | Operand::Slot(_) | Operand::Word(_) => otherwise,
     }
 }

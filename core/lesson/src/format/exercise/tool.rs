@@ -156,5 +156,19 @@ pub fn is_free_step(step: &Step) -> bool {
 /// Whether a command only reads. An unknown command changes nothing either.
 pub fn is_free_command(args: &[Bytes]) -> bool {
     const CHANGES: [Flags; 3] = [Flags::WRITE, Flags::ADMIN, Flags::MAY_REPLICATE];
-    spec_of(args).is_none_or(|spec| !CHANGES.iter().any(|&change| spec.flags.contains(change)))
+    spec_of(args).is_none_or(|spec| {
+        ADMIN_READS.contains(&spec.name)
+            || !CHANGES.iter().any(|&change| spec.flags.contains(change))
+    })
 }
+
+/// The commands that only read, although Redis gives them the flag `admin`.
+#[rustfmt::skip]
+const ADMIN_READS: &[&str] = &[
+    "acl|dryrun", "acl|getuser", "acl|list", "acl|users", "client|list",
+    "cluster|count-failure-reports", "cluster|replicas", "cluster|slaves", "config|get",
+    "latency|doctor", "latency|graph", "latency|histogram", "latency|history", "latency|latest",
+    "module|list", "sentinel|ckquorum", "sentinel|get-master-addr-by-name", "sentinel|master",
+    "sentinel|masters", "sentinel|myid", "sentinel|replicas", "sentinel|sentinels",
+    "sentinel|slaves", "slowlog|get", "slowlog|len",
+];

@@ -130,8 +130,15 @@ pub enum StepUse {
 impl Goal {
     /// Classifies `step` as a tool use, free or forbidden.
     pub fn use_of(&self, step: &Step) -> StepUse {
+        // A read costs the same through redis-cli as at a prompt: nothing, unless it is a tool.
+        let is_read = step.sent_command().is_some() && is_free_step(step);
+        let is_priced = |tool: &Tool| match tool {
+            Tool::Verb(_) => !is_read,
+            _ => !tool.only_prepares(step),
+        };
+
         let covering = || self.tools.iter().filter(|tool| tool.covers(step));
-        if covering().any(|tool| !tool.only_prepares(step)) {
+        if covering().any(is_priced) {
             StepUse::Tool
         } else if covering().next().is_some() || is_free_step(step) {
             StepUse::Free
@@ -170,8 +177,11 @@ impl Goal {
 
     /// The cost of `moves`, if none of them is a slip.
     pub(crate) fn price_of(&self, moves: &[WrittenMove]) -> u32 {
+        // Par includes a solution's reads through redis-cli, so that no stored mark falls.
+        let is_priced =
+            |step: &Step| self.tools.iter().any(|it| it.covers(step) && !it.only_prepares(step));
         let price = |written: &WrittenMove| match &written.what {
-            Move::Step(step) => u32::from(self.use_of(step) == StepUse::Tool),
+            Move::Step(step) => u32::from(is_priced(step)),
             Move::Gesture(play) => play.gesture.price(),
             Move::Press { .. } | Move::Choose { .. } | Move::Broadcast(_) => 0,
         };
