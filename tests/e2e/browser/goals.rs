@@ -80,6 +80,26 @@ async fn a_goal_is_reached_in_the_terminal_and_its_solution_can_be_watched() {
 }
 
 #[tokio::test]
+async fn a_followed_redirect_ticks_the_checklist_of_both_nodes() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let mut twin = Twin::of_lesson("redirects");
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
+    let address = format!("{}#{}", server.url, twin.link());
+    let page = browser.open(&address, Screen::LAPTOP, Theme::Light).await;
+    page.use_manual_clock().await;
+
+    page.wait_for_text(".goal", "7000 sends you to this node").await;
+    page.wait_for_text(".goal", "Three stars for 1 step").await;
+    page.click(".goal #primary").await;
+    run_step(&page, "kill 7002").await;
+    run_step(&page, "GET foo").await;
+
+    page.find(".goal [aria-label='3 of 3 stars']").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
 async fn one_click_wins_the_first_goal_and_its_result_stays() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;

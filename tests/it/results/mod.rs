@@ -274,6 +274,28 @@ fn an_edited_answer_key_earns_nothing_against_the_teachers_copy() {
 }
 
 #[test]
+fn a_reworded_task_keeps_the_marks_of_earlier_work() {
+    let folder = folder("reworded-task");
+    let level = "---\nformat: 1\nredis: \"7.0\"\ntitle: Stop\nabout: A\nminutes: 1\n\
+        misconception: M\ncluster: { masters: 3 }\n---\n\n```level-task\nStop a server.\n\
+        tools: stop\nwhen: stopped nodes >= 1\nsolution: stop 7001\n```\n";
+    let mut student = hashslot_core_tests::test_lab::TestLab::new();
+    student.open("stop.md", level);
+    student.print("stop 7001");
+    fs::write(folder.join("ann.lab"), student.link()).unwrap();
+    let row = |teachers_copy: &str| {
+        fs::write(folder.join("stop.md"), teachers_copy).unwrap();
+        let output = results(&["ann.lab", "--csv", "--lessons", "stop.md"], &folder);
+        text(&output.stdout).lines().nth(1).unwrap().to_owned()
+    };
+
+    let marks = row(level);
+    assert!(marks.contains(",yes,") && !marks.contains("differs"), "{marks}");
+    assert_eq!(row(&level.replace("Stop a server.", "Stop any server.\nhint: Click it.")), marks);
+    assert!(row(&level.replace("stopped nodes", "stopped masters")).contains("differs"));
+}
+
+#[test]
 fn wrong_options_are_counted_across_variants_with_their_reason() {
     let folder = folder("chosen");
     let lesson = Lesson::parse("where.md", &format!("{VARIED}{QUIZ}")).unwrap();
