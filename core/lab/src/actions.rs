@@ -68,9 +68,6 @@ pub enum Action {
     /// The task that was held open ends.
     #[serde(rename = "f")]
     ReleaseTask,
-    /// An earlier release counted the exercise as won, when its requirements were looser.
-    #[serde(rename = "m")]
-    KeepMark,
 }
 
 /// A log of actions, oldest first.
@@ -117,7 +114,6 @@ impl ActionLog {
             PlayRequest::Level(request) => Action::Level(request),
             PlayRequest::HoldTask => Action::HoldTask,
             PlayRequest::ReleaseTask => Action::ReleaseTask,
-            PlayRequest::KeepMark => Action::KeepMark,
         };
         match (self.0.last_mut(), action) {
             (Some(Action::Continue(times)), Action::Continue(_)) => *times += 1,
@@ -205,7 +201,6 @@ impl Action {
             Action::Level(request) => play(PlayRequest::Level(request)),
             Action::HoldTask => play(PlayRequest::HoldTask),
             Action::ReleaseTask => play(PlayRequest::ReleaseTask),
-            Action::KeepMark => play(PlayRequest::KeepMark),
             Action::BackToLesson => play(PlayRequest::BackToLesson),
             Action::Switch(branch) => play(PlayRequest::Switch(branch)),
             Action::Drop(branch) => play(PlayRequest::Drop(branch)),

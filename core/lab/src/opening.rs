@@ -162,7 +162,7 @@ impl Lab {
         let Some(workspace) = &mut fresh.workspace else { return Ok(opened) };
         let refused = match saved.is_judged_by_trace {
             true => workspace.replay(&asks, &mut fresh.viewpoint),
-            false => workspace.migrate(&saved.opened, &asks, &mut fresh.viewpoint),
+            false => workspace.migrate(&asks, &mut fresh.viewpoint),
         };
         let refused = refused.ok_or(LinkError::Endless)?;
         workspace.pending.clone_from(&saved.pending);

@@ -54,10 +54,6 @@ impl Workspace {
                 }
             }
             RunRequest::Play(PlayRequest::HoldTask) => self.player.hold_task(),
-            RunRequest::Play(PlayRequest::KeepMark) => {
-                self.player.keep_mark();
-                self.play_to_task();
-            }
             RunRequest::Play(PlayRequest::ReleaseTask) => {
                 self.player.release_task();
                 self.play_to_task();

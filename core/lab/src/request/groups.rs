@@ -75,8 +75,6 @@ pub enum PlayRequest {
     HoldTask,
     /// Finishes a task that was held open.
     ReleaseTask,
-    /// Ends an exercise that was won under its released requirements, also only in a migration.
-    KeepMark,
 }
 
 /// The learner's input to the current block of a lesson.

@@ -155,7 +155,7 @@ fn deeds_of(saved: &Saved, mut start: Workspace) -> Result<ActionLog, LinkError>
         return Ok(saved.deeds.clone());
     }
     let requests = saved.deeds.requests().ok_or(LinkError::Damaged)?;
-    start.migrate(&saved.opened, &requests, &mut Viewpoint::default()).ok_or(LinkError::Endless)?;
+    start.migrate(&requests, &mut Viewpoint::default()).ok_or(LinkError::Endless)?;
     start.end_migration(&mut Viewpoint::default());
     Ok(start.actions)
 }

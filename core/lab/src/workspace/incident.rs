@@ -78,7 +78,6 @@ impl Workspace {
             | PlayRequest::Switch(_)
             | PlayRequest::Drop(_)
             | PlayRequest::Level(_)
-            | PlayRequest::KeepMark
             | PlayRequest::HoldTask
             | PlayRequest::ReleaseTask => Err(self.refuse(opens_later())),
         }

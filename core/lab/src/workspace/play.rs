@@ -18,7 +18,6 @@ impl Workspace {
             PlayRequest::Level(_) | PlayRequest::HoldTask | PlayRequest::ReleaseTask => {
                 return Err(refusal!("this cannot be asked of an open lesson"));
             }
-            PlayRequest::KeepMark => self.player.keep_mark(),
             PlayRequest::Try(lines) => {
                 let steps: Result<Vec<_>, _> = lines.iter().map(|line| Step::parse(line)).collect();
                 self.player.try_remedy(&steps?)?;

@@ -133,7 +133,7 @@ fn target(address: &str) -> Arg {
     port.map_or_else(|| Arg::verbatim(address), |port| port.to_arg())
 }
 
-fn of_count(wanted: &Comparison) -> Message {
+pub(super) fn of_count(wanted: &Comparison) -> Message {
     let name = name_of(wanted.measure);
     if let Measure::Stopped(node) = wanted.measure {
         return match wanted.range.contains(&1) {

@@ -3,6 +3,7 @@
 use hashslot_base::SimDuration;
 use hashslot_sim::condition::Condition;
 
+use super::checklist::of_count;
 use super::{Criterion, Evidence, StepOutcome};
 use crate::format::finding::quote_output;
 use crate::format::{ConditionKind, GoalCondition, begins_with};
@@ -15,7 +16,10 @@ pub fn explain<'a>(wanted: impl Into<Criterion<'a>>, evidence: &Evidence) -> Str
     let value = match wanted.into() {
         Criterion::Exchange(wanted) => return of_reply(wanted, evidence),
         Criterion::State(condition) => of_state(condition, evidence),
-        Criterion::Count(wanted) => format!("the number is {}", evidence.measure(wanted.measure)),
+        Criterion::Count(wanted) => {
+            let count = evidence.measure(wanted.measure);
+            format!("{}, but the number is {count}", of_count(wanted).english())
+        }
         Criterion::Survives(losses) => match losses.shortfall(evidence.world) {
             Some(shortfall) => shortfall.english(),
             None => "the cluster survives this only at another moment".to_owned(),

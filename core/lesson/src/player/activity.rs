@@ -26,8 +26,6 @@ pub(super) struct LessonPlay {
     pub shows_result: bool,
     /// The last goal that the releases up to `62058529` would have counted as reached, by block.
     pub reached_by_released_rules: Option<usize>,
-    /// The last goal whose mark was kept from such a release, by block.
-    pub kept_mark: Option<usize>,
 }
 
 /// The state of a level.

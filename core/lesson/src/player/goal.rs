@@ -90,9 +90,8 @@ impl Player {
             return Err(refusal!("the lesson shows no verdict on a goal"));
         }
         self.seek_present();
-        let is_kept = self.lesson_play().is_some_and(|play| play.kept_mark == Some(self.block()));
         let has_reached =
-            self.is_at_attempt() && self.attempt().is_some_and(|run| is_kept || run.is_reached());
+            self.is_at_attempt() && self.attempt().is_some_and(|run| run.is_reached());
         let branch = self.session.current();
         self.answer(Observation::Seen)?;
         self.play_to_pause();

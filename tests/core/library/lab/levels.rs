@@ -170,7 +170,7 @@ fn the_mistakes_of_a_task_are_named() {
     for (old, new, message) in [
         ("stop\n", "smash\n", "`smash` is not a verb, a command or a gesture"),
         ("stopped nodes", "stoped nodes", "did you mean `stopped nodes`?"),
-        (">= 1", ">= 2", "the solution does not finish this task"),
+        (">= 1", ">= 2", "Stopped nodes: at least 2, but the number is 1"),
         (">= 1", "= 0", "this task is done by waiting"),
         ("kill 7000", "pause 7000", "the solution uses something that is no tool"),
         ("tools: stop", "field: Name\n  > SET a b", "a field whose text is not used"),

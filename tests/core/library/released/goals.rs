@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, Pause, RequestKind, ViewState};
+use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ViewState};
 use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_core_tests::root;
 use hashslot_core_tests::test_lab::TestLab;
@@ -210,42 +210,4 @@ fn work_that_met_the_released_requirements_keeps_its_mark() {
         assert_eq!(marks(&mut lab, &changed), earned, "{name}");
         assert_eq!(marks(&mut TestLab::new(), &lab.link()), earned, "{name}, saved again");
     }
-}
-
-/// The requirements of each exercise in `source`, as they are written.
-fn requirements(source: &str) -> Vec<String> {
-    let (mut all, mut is_inside, mut is_requirement) = (Vec::<String>::new(), false, false);
-    for line in source.lines() {
-        if line.starts_with("```") {
-            is_inside = ["```goal", "```level-task"].contains(&line);
-            all.extend(is_inside.then(String::new));
-        }
-
-        let has_key = line.starts_with("when:") || line.starts_with("then:");
-        is_requirement = is_inside && (has_key || is_requirement && line.starts_with(' '));
-        if is_requirement {
-            all.last_mut().unwrap().extend([line, "\n"]);
-        }
-    }
-    all
-}
-
-#[test]
-fn the_migration_has_the_released_requirements_of_each_changed_exercise() {
-    let mut sections = Vec::new();
-    for (folder, builtins) in [("lessons", BUILTIN_LESSONS), ("levels", BUILTIN_LEVELS)] {
-        let mut builtins = Vec::from_iter(builtins);
-        builtins.sort_by_key(|builtin| builtin.file);
-        for builtin in builtins {
-            let path = root().join("tests/released/62058529").join(folder).join(builtin.file);
-            let released = if path.exists() { requirements(&read(&path)) } else { Vec::new() };
-            let pairs = released.into_iter().zip(requirements(builtin.source));
-            for (index, (then, _)) in pairs.enumerate().filter(|(_, (then, now))| then != now) {
-                sections.push(format!("# {} {}\n{then}", builtin.id, index + 1));
-            }
-        }
-    }
-
-    let table = read(&root().join("core/lab/src/replay/requirements.txt"));
-    assert_eq!(table, sections.join("\n"));
 }

@@ -1,4 +1,4 @@
-//! Replays the requests of a link, and migrates those of releases that judged differently.
+//! Replays the requests of a link, and migrates those of releases that judged more narrowly.
 //!
 //! A link stores no verdicts, and up to `62058529` an exercise could stay open although the
 //! learner had won it. The requests after it were made for that open exercise:
@@ -7,21 +7,12 @@
 //!   the learner is at the same place, and has the mark that they earned.
 //! - In a level, the next action still belonged to the task. So the task is held open for it, and
 //!   the new log records that.
-//!
-//! Some built-in exercises also accepted work that they refuse now. Such work keeps its mark, which
-//! the new log records too.
 
-mod requirements;
-
-use hashslot_base::Time;
 use hashslot_lesson::RunnerRequest;
-use hashslot_lesson::format::Lesson;
 use hashslot_sim::Session;
 
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
-use crate::share_link::LabSource;
 use crate::{Viewpoint, Workspace};
-use requirements::with_released_requirements;
 
 impl Workspace {
     /// Replays `asks` and returns how many were rejected; `None` if the simulated time limit is
@@ -34,53 +25,23 @@ impl Workspace {
         self.replay_with(asks, |workspace, ask| workspace.handle(ask, viewpoint).is_ok())
     }
 
-    /// Like [`Workspace::replay`], for requests that a release up to `62058529` made in `source`.
-    /// Afterwards, the action log has today's meaning.
+    /// Like [`Workspace::replay`], for the requests of a release up to `62058529`. Afterwards, the
+    /// action log has today's meaning.
     pub(crate) fn migrate(
         &mut self,
-        source: &LabSource,
         asks: &[RunRequest],
         viewpoint: &mut Viewpoint,
     ) -> Option<usize> {
-        let earlier = match source {
-            LabSource::Shelved { id, .. } if *source != self.opened => {
-                with_released_requirements(id, self.player.lesson())
-            }
-            _ => None,
-        };
-
         let mut given_up = None;
-        self.replay_with(asks, |workspace, ask| {
-            let (block, since) = (workspace.player.block(), workspace.player.session().ends_at());
-            let is_accepted = match ask {
-                RunRequest::Play(PlayRequest::Lesson(LessonRequest::Continue)) => {
-                    workspace.migrate_continue(&mut given_up, viewpoint)
-                }
-                RunRequest::Play(_) if workspace.player.task().is_some() => {
-                    workspace.migrate_action(ask, viewpoint)
-                }
-                _ => workspace.handle(ask, viewpoint).is_ok(),
-            };
-
-            let player = &workspace.player;
-            let is_open =
-                player.block() == block && (player.is_at_goal() || player.task().is_some());
-            if let Some(earlier) = earlier.as_ref().filter(|_| is_open) {
-                workspace.keep_released_mark(earlier, since, viewpoint);
+        self.replay_with(asks, |workspace, ask| match ask {
+            RunRequest::Play(PlayRequest::Lesson(LessonRequest::Continue)) => {
+                workspace.migrate_continue(&mut given_up, viewpoint)
             }
-            is_accepted
+            RunRequest::Play(_) if workspace.player.task().is_some() => {
+                workspace.migrate_action(ask, viewpoint)
+            }
+            _ => workspace.handle(ask, viewpoint).is_ok(),
         })
-    }
-
-    /// Ends the current exercise if the request that began at `since` has won it in `earlier`.
-    fn keep_released_mark(&mut self, earlier: &Lesson, since: Time, viewpoint: &mut Viewpoint) {
-        // A step leaves the cursor behind, and the judge reads the run up to the cursor.
-        self.player.seek_present();
-        if self.player.has_won_in(earlier, since.min(self.player.session().now())) {
-            let keep = RunRequest::Play(PlayRequest::KeepMark);
-            self.handle(keep, viewpoint).expect("an open exercise can always end");
-        }
-        self.player.seek(self.cursor.at);
     }
 
     /// Finishes the task that a migrated link has held open to its end.
@@ -148,7 +109,7 @@ impl Workspace {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::share_link::{self, Saved};
+    use crate::share_link::{self, LabSource, Saved};
     use crate::{Lab, ResponseKind};
 
     const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\n\
