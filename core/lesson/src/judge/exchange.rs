@@ -82,7 +82,7 @@ impl Exchanges {
                 let code = if *kind == Redirect::Ask { "ASK" } else { "MOVED" };
                 let host = host.as_deref().map_or(to.ip().to_string(), str::to_owned);
                 let error = format!("{code} {slot} {host}:{}", to.port());
-                (self.asked.take(), Reply::Error(error.into()))
+                (self.asked.take(), Reply::Error(error))
             }
             _ => return,
         };

@@ -11,7 +11,7 @@ use crate::level::Action;
 
 /// The kind of lesson that a player plays, with its state.
 pub(super) enum Activity {
-    Lesson(LessonPlay),
+    Lesson(Box<LessonPlay>),
     Level(Box<LevelPlay>),
     /// A learner's incident. A test plays an incident as a lesson.
     Incident(Box<Attempt>),
@@ -45,7 +45,7 @@ impl Activity {
     pub fn of(lesson: &Lesson) -> Activity {
         match lesson.is_level() {
             true => Activity::Level(Box::default()),
-            false => Activity::Lesson(LessonPlay::default()),
+            false => Activity::Lesson(Box::default()),
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use hashslot_message::{Message, message};
 
-use super::activity::{Activity, LessonPlay};
+use super::activity::Activity;
 use super::{LESSON, Player};
 use crate::format::Block;
 use crate::{Observation, Refusal, refusal};
@@ -69,9 +69,8 @@ impl Player {
 
     pub(super) fn fork_at_mark(&mut self, option: usize) -> Observation {
         let name = self.name_branch(self.counter_label(option));
-        let Activity::Lesson(LessonPlay { mark: Some(mark), .. }) = &self.activity else {
-            return Observation::Impossible;
-        };
+        let Activity::Lesson(play) = &self.activity else { return Observation::Impossible };
+        let Some(mark) = &play.mark else { return Observation::Impossible };
         self.session.fork_at(mark, name);
         Observation::Seen
     }

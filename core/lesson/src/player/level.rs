@@ -7,7 +7,7 @@ use hashslot_sim::Session;
 use hashslot_sim::step::{Port, Step};
 
 use super::Player;
-use crate::format::{Gesture, Measure, Move, Task};
+use crate::format::{Challenge, Gesture, Measure, Move, Task};
 use crate::judge::{StepOutcome, moved_keys};
 use crate::level::{Action, ActionKind, evidence, moves_in, time_to_rest};
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
@@ -127,19 +127,18 @@ impl Player {
         let is_met = self.check_conditions(block) && !is_held;
 
         let actions = self.actions_in(block);
+        let is_over = |challenge: &Challenge| {
+            challenge.pace.is_some() && (is_met || moves_in(actions) >= challenge.limit)
+        };
         match &task.challenge {
-            Some(challenge) => {
-                if challenge.pace.is_some() && (is_met || moves_in(actions) >= challenge.limit) {
-                    self.finish(block, task, challenge);
-                }
-            }
+            Some(challenge) if is_over(challenge) => self.finish(block, task, challenge),
             None if is_met => {
                 let spent = actions.len() as u32;
                 let verdict = RunnerRequest::GoalVerdict { block, spent: Some(spent) };
                 self.verdicts.insert(block, verdict);
                 self.runner.answer(Observation::Reached(spent)).expect("the lesson is at a task");
             }
-            None => {}
+            _ => {}
         }
     }
 

@@ -230,8 +230,9 @@ mod tests {
         let (before, _) = shown(3, 0, &[]);
         let border = Border::all(&before)[1];
         for (place, is_real) in [(10_900, false), (10_950, true)] {
-            let line = border.shift_to(place).unwrap().line(&before).unwrap();
-            assert_eq!(line.contains("--sim-first-slot"), !is_real, "{line}");
+            let play = border.shift_to(place).unwrap().play(&before).unwrap();
+            assert_eq!(matches!(play.object, Object::Slots { .. }), is_real, "{play:?}");
+            let line = hashslot_lesson::format::Move::Gesture(play).to_string();
 
             let (after, _) = shown(3, 0, &[&line, "$ run 5s"]);
             let places: Vec<u16> = Border::all(&after).into_iter().map(Border::place).collect();
