@@ -68,7 +68,8 @@ async fn a_marked_button_acts_tab_completes_and_the_terminal_keeps_the_focus() {
     page.click("#undo").await;
     page.find("main[data-actions='0']").await;
     page.type_into("#terminal-line", &["c", " ", " 7000\n"].join(key::TAB)).await;
-    page.wait_for_text("#terminal-log", "7004> CLUSTER REPLICATE <id 7000>").await;
+    page.wait_for_text("#terminal-log", "7004> CLUSTER REPLICATE 7000").await;
+    page.wait_for_text("#terminal-log", "Your port stands for it").await;
     page.tick_until_found("main input").await;
     page.wait_until_stable().await;
     assert!(page.has_focus("#terminal-line").await);

@@ -191,6 +191,12 @@ impl SandboxUser {
         }
         self.act(self.move_slots(7007, "7001", "1500")).await;
         self.act(self.move_slots(7007, "7002", "4096")).await;
+
+        // A removed node answers CLUSTERDOWN, so the shop must first learn from a MOVED that the
+        // last slots have left. Each tick is a second of traffic.
+        for _ in 0..10 {
+            self.page.tick().await;
+        }
         for node in [7008, 7007, 7006] {
             self.act(self.choose(node, &["Remove from the cluster"])).await;
             self.act(self.choose(node, &["Shut down and take away"])).await;
