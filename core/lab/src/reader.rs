@@ -18,7 +18,7 @@ pub struct Reader {
     pub guide: Guide,
 }
 
-/// What the [`Reader`] has made of a line.
+/// The result of reading a line with the [`Reader`].
 pub enum ReadLine {
     /// It was a shell line. Its steps have run through the driver, up to a refusal.
     Followed(Result<(), Refusal>),

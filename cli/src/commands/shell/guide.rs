@@ -25,7 +25,7 @@ struct ReplDriver<'a> {
     output: Output,
 }
 
-/// What the reader has left for the REPL to do.
+/// The input that the reader passes on to the REPL.
 pub enum Read {
     /// The line was a shell line, and has run.
     Done(LineOutput),

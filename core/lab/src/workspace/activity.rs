@@ -9,7 +9,7 @@ use crate::sandbox::{Log, Sandbox};
 use crate::served::WatchState;
 use crate::share_link::LabSource;
 
-/// What the user is doing. It selects the handler of each request.
+/// The kind of workspace, which selects the handler of each request.
 pub(crate) enum Activity {
     /// A lesson or a saved run.
     Lesson,

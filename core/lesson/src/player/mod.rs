@@ -78,7 +78,7 @@ pub struct Player {
     activity: Activity,
     /// The steps of solutions that a test has found to come after their goal is reached.
     pub(crate) needless: Vec<Finding>,
-    /// What a test has found out about its failed steps.
+    /// The hints that a test adds to the diagnostics of its failed steps.
     pub(crate) hints: Vec<crate::checks::hints::Hint>,
     /// The translatable form of each branch's name, keyed by the English name.
     branch_labels: BTreeMap<String, Message>,

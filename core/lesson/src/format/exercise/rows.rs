@@ -44,7 +44,7 @@ pub trait Keys<'a> {
     }
 }
 
-/// What is left of a block once its values are read.
+/// The text of a block, and whether reading its values has failed.
 pub struct Rows {
     /// The text before the first key.
     pub text: String,
