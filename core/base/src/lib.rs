@@ -12,6 +12,7 @@ mod id;
 mod layer;
 mod name_map;
 mod normalize_input;
+mod port;
 mod quote;
 mod rng;
 mod slot;
@@ -26,6 +27,7 @@ pub use id::{ActorId, Addr, ConnId, EventId, NodeId};
 pub use layer::{Layer, Layers};
 pub use name_map::NameMap;
 pub use normalize_input::LineKind;
+pub use port::Port;
 pub use quote::{
     QuoteError, QuoteProblem, Word, escape_arg, push_quoted, quote_arg, split_args, split_bytes,
     split_words,

@@ -29,7 +29,6 @@ mod outcome;
 pub mod paste;
 pub mod recording;
 mod release;
-pub mod report;
 mod sentinel;
 mod symptoms;
 
@@ -37,6 +36,8 @@ mod symptoms;
 pub use compose::deployment::{resolved_services, wanted_files};
 #[doc(hidden)]
 pub use container::{Container, ContainerState};
+#[doc(inline)]
+pub use hashslot_report as report;
 pub use paste::{Paste, ReadError};
 pub use release::Release;
 pub use report::Report;

@@ -2,8 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hashslot_base::{SimDuration, Slot, SlotSet};
-use hashslot_sim::step::Port;
+use hashslot_base::{Port, SimDuration, Slot, SlotSet};
 use serde::{Deserialize, Serialize};
 
 use crate::{Locale, Message, Sentence, format_bytes, format_ms, message, plural};

@@ -111,17 +111,15 @@ fn finding(cause: &Cause) -> Option<Finding<Text>> {
         None => distinct(cause.examples.iter().map(libraries::cluster_client)),
     };
     let example = cause.examples.iter().find(|example| example.kind == kind);
-    let traffic = Traffic {
-        kinds: kinds.iter().map(|kind| kind.name().to_owned()).collect(),
-        requests: cause.requests,
-        library: cause.library.clone(),
-        patterns: cause.patterns.clone(),
-        keys: example.map(|example| example.keys.clone()).unwrap_or_default(),
-        plain_client: distinct(explained.iter().copied().map(plain_client)),
-        cluster_client,
-        price: cause.shares.as_ref().map(|shares| price(shares).into()),
-        shares: cause.shares,
-    };
+    let plain_client = distinct(explained.iter().copied().map(plain_client));
+    let mut traffic = Traffic::new(plain_client, cluster_client);
+    traffic.kinds = kinds.iter().map(|kind| kind.name().to_owned()).collect();
+    traffic.requests = cause.requests;
+    traffic.library.clone_from(&cause.library);
+    traffic.patterns.clone_from(&cause.patterns);
+    traffic.keys = example.map(|example| example.keys.clone()).unwrap_or_default();
+    traffic.price = cause.shares.as_ref().map(|shares| price(shares).into());
+    traffic.shares = cause.shares;
 
     Some(Finding {
         severity: if kind.is_silent() { Severity::Warning } else { Severity::Outage },

@@ -98,7 +98,7 @@ impl Played {
                 unread.push(Unread { text, quote: Some(part.quote.clone()) });
             }
         }
-        report.deployment = Some(DeploymentReport { answers: answers::all(self), unread });
+        report.deployment = Some(DeploymentReport::new(answers::all(self), unread));
         if let Some(lesson) = self.trial.lesson.clone().filter(|_| report.nodes.is_empty()) {
             report.copy = Some(SimulatedCopy { lesson, differences: Vec::new() });
             report.nodes = self.trial.nodes.clone();

@@ -1,22 +1,27 @@
 //! The result of a diagnosis: plain data, which `hashslot doctor --json` prints.
 //!
+//! It is a crate of its own, so that a front end can show a report without linking the doctor.
+//!
 //! Texts name nodes by their real names. They contain parts of the user's text, so a front end must
 //! not interpret them.
 //!
 //! The parameter `T` of these types is the type of their prose. The doctor fills them with
 //! [`Text`], which holds messages. [`Report::render`] turns that into the default, `String`.
 
+#![warn(missing_docs)]
+
 mod deployment;
 mod recording;
+mod source;
 mod text;
 
 use hashslot_base::SlotRange;
 use serde::{Deserialize, Serialize};
 
-use crate::paste::{Part, PartKind, Quote};
 pub use deployment::{Answer, Change, DeploymentReport, Trial, Unread, Verdict};
 pub use hashslot_diagnosis::{Certainty, Severity};
 pub use recording::{KeySlot, RecordingReport, Shares, Traffic};
+pub use source::{Part, PartKind, Quote};
 pub use text::Text;
 
 /// The diagnosis of the cluster that a text describes.
@@ -76,7 +81,9 @@ impl Default for Report {
 }
 
 impl<T> Report<T> {
-    pub(crate) fn empty() -> Report<T> {
+    /// A report without any content.
+    #[doc(hidden)]
+    pub fn empty() -> Report<T> {
         Report {
             outcome: Outcome::default(),
             parts: Vec::new(),

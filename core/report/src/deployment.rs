@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use similar::DiffTag;
 use similar::algorithms::{Capture, Replace, myers};
 
-use crate::paste::Quote;
+use crate::Quote;
 
 /// The most unchanged lines that a [`Change`] shows.
 const CONTEXT_MAX: usize = 2;
@@ -18,6 +18,14 @@ pub struct DeploymentReport<T = String> {
     pub answers: Vec<Answer<T>>,
     /// The files and constructs that were not read.
     pub unread: Vec<Unread<T>>,
+}
+
+impl<T> DeploymentReport<T> {
+    /// Creates the report of a deployment.
+    #[doc(hidden)]
+    pub fn new(answers: Vec<Answer<T>>, unread: Vec<Unread<T>>) -> DeploymentReport<T> {
+        DeploymentReport { answers, unread }
+    }
 }
 
 /// A question that the simulator answers about a deployment.
@@ -113,7 +121,8 @@ pub struct Change {
 
 impl Change {
     /// The hunks that turn `before` into `after`, from top to bottom.
-    pub(crate) fn between(file: &str, before: &str, after: &str) -> Vec<Change> {
+    #[doc(hidden)]
+    pub fn between(file: &str, before: &str, after: &str) -> Vec<Change> {
         let [old, new] = [before, after].map(|text| Vec::from_iter(text.lines().map(String::from)));
         let mut hook = Replace::new(Capture::new());
         let Ok(()) = myers::diff(&mut hook, &old, 0..old.len(), &new, 0..new.len());

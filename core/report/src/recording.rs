@@ -49,6 +49,24 @@ pub struct Traffic<T = String> {
     pub shares: Option<Shares>,
 }
 
+impl<T> Traffic<T> {
+    /// Creates the entry with the result for each kind of client, and no requests.
+    #[doc(hidden)]
+    pub fn new(plain_client: T, cluster_client: T) -> Traffic<T> {
+        Traffic {
+            kinds: Vec::new(),
+            requests: 0,
+            library: None,
+            patterns: Vec::new(),
+            keys: Vec::new(),
+            plain_client,
+            cluster_client,
+            price: None,
+            shares: None,
+        }
+    }
+}
+
 /// A masked key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeySlot {
