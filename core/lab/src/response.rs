@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use hashslot_base::SimDuration;
+use hashslot_base::{NodeId, SimDuration};
 use hashslot_diagnosis::Diagnosis;
 use hashslot_diagnosis::survival::Survival;
 use hashslot_lesson::StarCause;
 use hashslot_lesson::format::Lesson;
 use hashslot_lesson::incident::IncidentState;
+use hashslot_lesson::readable::Format;
 use hashslot_lesson::{LessonState, Refusal};
 use hashslot_message::{Locale, Message, binary_fields};
 use hashslot_view::mesh::Mesh;
@@ -228,9 +229,17 @@ pub struct ViewState {
     #[doc(hidden)]
     #[serde(skip)]
     pub refusal: Option<String>,
+    /// In a [`ResponseKind::Did`], the format of the output.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub output_format: Format,
+    /// The id and the port of each node. Empty in a large cluster, and while an incident is open.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub node_ids: Vec<(NodeId, u16)>,
 }
 
-binary_fields!(ViewState: client_actors, refusal);
+binary_fields!(ViewState: client_actors, refusal, output_format, node_ids);
 
 impl ViewState {
     /// The current branch, unless it is the lesson's main run.

@@ -1,7 +1,8 @@
 //! Builds the view state for one instant of a session.
 
-use hashslot_base::{ActorId, SimDuration, Time};
+use hashslot_base::{ActorId, NodeId, SimDuration, Time};
 use hashslot_lesson::Player;
+use hashslot_lesson::readable::Format;
 use hashslot_sim::World;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{EventKind, PacketSummary};
@@ -61,6 +62,8 @@ pub fn build(
         sandbox: None,
         level: None,
         refusal: None,
+        output_format: Format::Plain,
+        node_ids: node_ids(world),
         incident: player.incident(),
         violation: world.violations().first().map(ToString::to_string),
         elapsed,
@@ -92,6 +95,14 @@ pub fn build(
         begins: session.begins_at().since(origin),
         live: None,
     }
+}
+
+/// Every frame carries the ids, so a cluster too large for detailed cards goes without.
+fn node_ids(world: &World) -> Vec<(NodeId, u16)> {
+    if world.servers().count() > view::scene::DETAILED_NODES_MAX {
+        return Vec::new();
+    }
+    world.servers().map(|(_, port, server)| (server.node.id(), port.number())).collect()
 }
 
 /// Returns the last redirects of external clients up to `at`.

@@ -3,7 +3,7 @@
 //! The [`Runner`] says what should happen next, and executes nothing. The [`Player`] carries that
 //! out on a simulated session. A [`goal`], a [`level`] and an [`incident`] each add the learner's
 //! own steps, which the [`reader`] reads and the [`judge`] evaluates. [`checks`] finds an author's
-//! mistakes.
+//! mistakes, and [`readable`] says what each part of a reply is.
 
 #![warn(missing_docs)]
 
@@ -17,6 +17,7 @@ mod inspect;
 pub mod judge;
 pub mod level;
 mod player;
+pub mod readable;
 pub mod reader;
 mod refusal;
 mod runner;

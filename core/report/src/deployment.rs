@@ -31,7 +31,6 @@ impl<T> DeploymentReport<T> {
 /// A question that the simulator answers about a deployment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Trial {
     /// Whether the servers start.
     Start,

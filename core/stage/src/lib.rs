@@ -34,6 +34,7 @@ mod failure;
 mod figure;
 pub mod geometry;
 mod layout;
+mod links;
 pub mod markup;
 mod mesh;
 pub mod observed;
@@ -53,6 +54,7 @@ pub use layout::{
     ColumnEntry, Columns, Density, FailureDomain, Layout, LayoutPlan, LessonNeeds, Metrics,
     Placement, StageSetup, hue_class,
 };
+pub use links::LinkTarget;
 pub use markup::Markup;
 pub use mesh::MeshPicture;
 pub use rows::flag_name;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hashslot_base::{NodeId, Slot, SlotRange};
+use hashslot_message::Message;
 #[doc(inline)]
 pub use hashslot_report::{Part, PartKind, Quote};
 

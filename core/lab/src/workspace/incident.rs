@@ -4,6 +4,7 @@
 //! filtered. So a newly added request or field cannot leak the fault.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::readable::Format;
 use hashslot_lesson::incident::{Attempt, IncidentRequest, name_the_cause};
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_view::scene::Scene;
@@ -147,6 +148,8 @@ impl Workspace {
         ViewState {
             level: None,
             refusal: None,
+            output_format: Format::Plain,
+            node_ids: Vec::new(),
             elapsed,
             present: elapsed,
             begins,

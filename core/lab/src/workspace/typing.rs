@@ -6,6 +6,7 @@ use hashslot_base::SimDuration;
 use hashslot_lesson::Refusal;
 use hashslot_lesson::format::Move;
 use hashslot_lesson::level::Operator;
+use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader::Input;
 use hashslot_message::Message;
 use hashslot_sim::World;
@@ -24,6 +25,8 @@ struct LineDriver<'a> {
     workspace: &'a mut Workspace,
     viewpoint: &'a mut Viewpoint,
     printed: Vec<String>,
+    /// The format that all output so far has in common.
+    format: Option<Format>,
     /// The view state after the last request, unless the cursor has moved since.
     shown: Option<Box<ViewState>>,
     /// The node of the prompt `>` after the last step, which the cursor has yet to reach.
@@ -39,6 +42,7 @@ impl Workspace {
             workspace: self,
             viewpoint,
             printed: Vec::new(),
+            format: None,
             shown: None,
             cli_at: None,
             has_acted: false,
@@ -79,6 +83,10 @@ impl Workspace {
 
 impl LineDriver<'_> {
     fn play(&mut self, request: PlayRequest) -> Result<(), Refusal> {
+        let format = match &request {
+            PlayRequest::Do(TypedLine { parsed: Ok(line), .. }) => Some(Format::of(line)),
+            _ => None,
+        };
         let request = RunRequest::Play(request);
         // Not in a replay: a stored link can hold a slip, which has counted as a move.
         request.step().map_or(Ok(()), |step| self.workspace.player.check_syntax(step))?;
@@ -87,6 +95,11 @@ impl LineDriver<'_> {
         self.has_acted = true;
         let ResponseKind::Did { printed, shown, cli_at } = response else { return Ok(()) };
         self.cli_at = Some(cli_at);
+        if let Some(format) = format.filter(|_| !printed.is_empty()) {
+            // One shell line can run several commands, and any of them may print stored values.
+            let is_mixed = self.format.is_some_and(|earlier| earlier != format);
+            self.format = Some(if is_mixed { Format::Plain } else { format });
+        }
         self.printed.extend(printed);
         let refusal = self.shown.insert(shown).refusal.clone();
         refusal.map_or(Ok(()), |hint| Err(Message::verbatim(hint).into()))
@@ -128,6 +141,7 @@ impl LineDriver<'_> {
         let mut shown =
             self.shown.unwrap_or_else(|| self.workspace.view_state(self.viewpoint).into());
         shown.refusal = refusal;
+        shown.output_format = self.format.unwrap_or_default();
         let cli_at = self.cli_at.unwrap_or(shown.cli_at);
         Ok(ResponseKind::Did { printed: self.printed, cli_at, shown })
     }

@@ -151,6 +151,42 @@ pub fn matches(expected: &[ExpectedLine], output: &[String], order: Order, ids: 
     is_match
 }
 
+/// The indices of the lines of `output` that a pattern other than `...` stands for, ascending. There
+/// are none if the output does not match.
+pub(crate) fn matched_lines(
+    expected: &[ExpectedLine],
+    output: &[String],
+    order: Order,
+) -> Vec<usize> {
+    let no_ids = Ids::default();
+    if order == Order::Unordered {
+        let patterns: Vec<Vec<Piece>> = expected.iter().filter_map(unnumbered_pieces).collect();
+        let has_gap = patterns.len() < expected.len();
+        let is_matched = |&index: &usize| {
+            let line = unnumbered(&output[index]);
+            !has_gap || patterns.iter().any(|pieces| match_line(pieces, line, &no_ids).is_some())
+        };
+        return (0..output.len()).filter(is_matched).collect();
+    }
+
+    // Each run of patterns between two `...` takes the first place at which it fits.
+    let runs: Vec<&[ExpectedLine]> = expected.split(|line| line.pattern == Pattern::Lines).collect();
+    let mut matched = Vec::new();
+    let mut next = 0;
+    for (number, run) in runs.iter().enumerate() {
+        let Some(last) = output.len().checked_sub(run.len()) else { return Vec::new() };
+        let first = if number + 1 == runs.len() { last.max(next) } else { next };
+        let fits = |&start: &usize| {
+            match_in_order(run, &output[start..start + run.len()], &no_ids).is_some()
+        };
+        let Some(start) = (first..=last).find(fits) else { return Vec::new() };
+
+        next = start + run.len();
+        matched.extend(start..next);
+    }
+    matched
+}
+
 /// Matches lines in order; `...` is non-greedy. Returns the id bindings on a match. `reached`
 /// holds, ascending, each number of output lines that the expected lines so far can match, with the
 /// ids of one such match.

@@ -9,8 +9,10 @@ const SURVIVAL_HEIGHT: f64 = 104.0;
 const WIDTH_MAX: f64 = 1_240.0;
 /// The width of a client's card beside the shop, and the least width of both together.
 const BESIDE_SHOP: (f64, f64) = (260.0, 840.0);
-/// A lower stage has no caption and, unless it shows a level, no shop.
+/// A lower stage has no caption and, unless it shows a level, no shop above other clients.
 const EXTRAS_HEIGHT_MIN: f64 = 300.0;
+/// The least height for a shop that takes the place of the only client's card, as on a phone.
+const SOLE_SHOP_HEIGHT_MIN: f64 = 260.0;
 
 /// The horizontal strips of the stage; see [`Layout`](super::Layout).
 pub(super) struct Bands {
@@ -43,7 +45,9 @@ impl Bands {
     pub fn of(plan: &LayoutPlan, size: Size, slack: f64) -> Bands {
         let (mut options, is_narrow) = (plan.options, size.width < NARROW);
         let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
-        options.has_shop &= options.is_level || height >= EXTRAS_HEIGHT_MIN;
+        let is_shop_alone = options.other_clients == 0 && !options.has_network;
+        let shop_height_min = if is_shop_alone { SOLE_SHOP_HEIGHT_MIN } else { EXTRAS_HEIGHT_MIN };
+        options.has_shop &= options.is_level || height >= shop_height_min;
         options.has_clients &=
             !options.has_shop || options.other_clients > 0 || options.has_network;
         let space = Space { options, is_narrow, height, depth: plan.columns.depth() };
