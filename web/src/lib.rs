@@ -1,58 +1,36 @@
 //! The browser lab.
 //!
 //! One wasm module runs in three places: on the main thread (`start_page`), in the Web Worker that
-//! simulates (`start_worker`), and in the workers of studies, Diagnose and the editor (`task`). The
+//! simulates (`start_worker`), and in the workers of studies, Diagnose and the editor (`tools`). The
 //! main thread compiles it once and posts it to the workers. They share no memory: they exchange
 //! numbered requests and responses as bytes, so a long simulation never blocks the UI, and the same
 //! UI can show a cluster that a server runs for real clients.
 //!
 //! ```text
-//! components -> app -> transport ==requests===> worker -> Lab
-//! components <- app <- transport <==responses== worker <- Lab
-//!                                <==WebSocket=> server -> Lab
+//! app       the root, the header, the router and the arrangement of the panels
+//! screens   lesson, level, incident, sandbox, editor, class, doctor, real, served, study
+//! widgets   stage, terminal, console, timeline, exercise, prose, dock
+//! lab       the model, the client and its transport to a worker or a server
+//! browser   storage, locale, files, the document
 //! ```
+//!
+//! Imports point down this list. `tools`, the code of the task workers, stands beside `app`.
 //!
 //! The UI contains no Redis logic: it sends the user's requests and renders the responses. The
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
-mod catalogue;
-mod class;
-mod cluster_switch;
-mod components;
-mod course;
-mod crash;
-mod doctor;
-mod editor;
-mod files;
-mod hooks;
-mod incident;
-pub mod lab;
-mod lab_client;
-mod layout;
-mod level;
-mod live_reload;
-mod locale;
-mod model;
-mod navigation;
-mod playback;
-mod polling;
-mod reading;
-mod real;
-mod reveal;
-mod revision;
-mod sandbox;
-mod score;
-mod storage;
-mod study;
-mod task;
-mod texts;
-pub mod transport;
-pub mod trial;
-pub mod wire;
-mod worker;
+mod browser;
+mod lab;
+mod screens;
+mod tools;
+mod widgets;
 
 use wasm_bindgen::prelude::wasm_bindgen;
+
+use browser::{catalogue, crash, locale, storage};
+use lab::worker;
+use lab::worlds::ServerMode;
 
 /// Runs when the module is instantiated, on the main thread and in every worker.
 #[wasm_bindgen(start)]
@@ -79,12 +57,12 @@ pub fn start_page(offered: &str) {
         gloo::utils::document().get_element_by_id("app").expect("index.html has an element #app");
     let offer = match offered {
         "real" => {
-            yew::Renderer::<real::Root>::with_root(root).render();
+            yew::Renderer::<app::Root>::with_root(root).render();
             return;
         }
-        "cluster" => cluster_switch::ServerMode::Cluster,
-        "lesson" => cluster_switch::ServerMode::Lesson,
-        _ => cluster_switch::ServerMode::PageOnly,
+        "cluster" => ServerMode::Cluster,
+        "lesson" => ServerMode::Lesson,
+        _ => ServerMode::PageOnly,
     };
     let notice = (offered == "kept").then(|| app::offline_notice().into());
     let intro = root.query_selector(".intro").ok().flatten();

@@ -1,13 +1,8 @@
 //! The rules by which a front end collects the files of a Compose folder.
 
 use hashslot_message::{Message, message};
-
-/// The names of a folder's Compose file, in the order of preference.
-pub const COMPOSE_NAMES: [&str; 4] =
-    ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-
-/// The maximum size of a file of a deployment.
-pub const FILE_BYTES_MAX: usize = 1 << 20;
+#[doc(inline)]
+pub use hashslot_report::{COMPOSE_NAMES, FILE_BYTES_MAX};
 
 /// The reason why a front end has not read a wanted file that exists.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,7 +11,7 @@ pub enum Refusal {
     LeadsOutside,
     /// It is binary, or not a regular file.
     NotText,
-    /// It has more than [`FILE_BYTES_MAX`] bytes.
+    /// It has more than `FILE_BYTES_MAX` bytes.
     TooLarge,
     /// The system reports an error.
     Unreadable,

@@ -7,6 +7,15 @@ use similar::algorithms::{Capture, Replace, myers};
 
 use crate::Quote;
 
+/// The names of a folder's Compose file, in the order of preference.
+#[doc(hidden)]
+pub const COMPOSE_NAMES: [&str; 4] =
+    ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
+
+/// The maximum size of a file of a deployment.
+#[doc(hidden)]
+pub const FILE_BYTES_MAX: usize = 1 << 20;
+
 /// The most unchanged lines that a [`Change`] shows.
 const CONTEXT_MAX: usize = 2;
 

@@ -18,7 +18,9 @@ mod text;
 use hashslot_base::SlotRange;
 use serde::{Deserialize, Serialize};
 
-pub use deployment::{Answer, Change, DeploymentReport, Trial, Unread, Verdict};
+pub use deployment::{
+    Answer, COMPOSE_NAMES, Change, DeploymentReport, FILE_BYTES_MAX, Trial, Unread, Verdict,
+};
 pub use hashslot_diagnosis::{Certainty, Severity};
 pub use recording::{KeySlot, RecordingReport, Shares, Traffic};
 pub use source::{Part, PartKind, Quote};

@@ -4,8 +4,8 @@
 //! filtered. So a newly added request or field cannot leak the fault.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::readable::Format;
 use hashslot_lesson::incident::{Attempt, IncidentRequest, name_the_cause};
+use hashslot_lesson::readable::Format;
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_view::scene::Scene;
 use hashslot_view::{Names, Stage};

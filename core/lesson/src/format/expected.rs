@@ -170,7 +170,8 @@ pub(crate) fn matched_lines(
     }
 
     // Each run of patterns between two `...` takes the first place at which it fits.
-    let runs: Vec<&[ExpectedLine]> = expected.split(|line| line.pattern == Pattern::Lines).collect();
+    let runs: Vec<&[ExpectedLine]> =
+        expected.split(|line| line.pattern == Pattern::Lines).collect();
     let mut matched = Vec::new();
     let mut next = 0;
     for (number, run) in runs.iter().enumerate() {

@@ -71,7 +71,9 @@ impl Fold {
     pub fn summary(&self) -> Message {
         let count = self.lines.len();
         match self.kind {
-            FoldKind::Nodes => plural!(count, "the nodes, {count} line", "the nodes, {count} lines"),
+            FoldKind::Nodes => {
+                plural!(count, "the nodes, {count} line", "the nodes, {count} lines")
+            }
             FoldKind::Plan => plural!(count, "the plan, {count} line", "the plan, {count} lines"),
             FoldKind::MovedSlots => plural!(count, "{count} more slot", "{count} more slots"),
             FoldKind::Other => plural!(count, "{count} more line", "{count} more lines"),
@@ -135,9 +137,8 @@ fn keep_only(wanted: &[usize], folded: &mut [Option<FoldKind>]) {
         return;
     }
 
-    let is_about_slots = |kind: &Option<FoldKind>| {
-        matches!(kind, Some(FoldKind::Plan | FoldKind::MovedSlots))
-    };
+    let is_about_slots =
+        |kind: &Option<FoldKind>| matches!(kind, Some(FoldKind::Plan | FoldKind::MovedSlots));
     let is_written_out =
         wanted.iter().filter(|&&index| is_about_slots(&folded[index])).count() > WRITTEN_OUT_MAX;
     for (index, kind) in folded.iter_mut().enumerate() {

@@ -120,7 +120,9 @@ impl<'a> Span<'a> {
             (Field::Master, "-") => message!("A replica has the id of its master here."),
             (Field::Master, _) => message!("The id of this replica's master."),
             (Field::PingSent, "0") => message!("No ping to this node waits for an answer."),
-            (Field::PingSent, _) => message!("When the unanswered ping was sent, in ms since 1970."),
+            (Field::PingSent, _) => {
+                message!("When the unanswered ping was sent, in ms since 1970.")
+            }
             (Field::PongReceived, _) => message!("When the last pong came, in ms since 1970."),
             (Field::ConfigEpoch, _) => {
                 message!("The config epoch. Of two claims to a slot, the higher epoch wins.")

@@ -77,7 +77,8 @@ fn only_the_middle_of_a_very_long_reply_is_folded() {
 
 #[test]
 fn each_field_of_a_row_is_explained_and_the_spans_are_the_line() {
-    for command in ["7000> CLUSTER NODES", "7000> CLUSTER REPLICAS <id 7000>", "$ nodes.conf 7000"] {
+    for command in ["7000> CLUSTER NODES", "7000> CLUSTER REPLICAS <id 7000>", "$ nodes.conf 7000"]
+    {
         let (format, output) = printed(&[command]);
         let found = spans(format, &output[0]);
         assert_eq!(found.iter().map(|span| span.text).collect::<String>(), output[0]);

@@ -1,0 +1,124 @@
+//! The dialog that shares a lab as a self-contained link or as a file.
+
+use yew::prelude::*;
+
+use crate::browser::files;
+use crate::browser::locale::t;
+use crate::lab::client::use_lab_client;
+use crate::lab::query::{self, use_answer};
+use crate::widgets::link_field::{LinkField, copy, is_long};
+use crate::widgets::sheet::SheetPanel;
+
+const FILE: &str = "hashslot.lab";
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    /// Whether `hashslot replay` takes this kind of lab.
+    pub can_replay: bool,
+}
+
+#[component]
+pub fn Share(props: &Props) -> Html {
+    let client = use_lab_client();
+    let refusal = use_state(|| None::<AttrValue>);
+    let answer = use_answer(Some(query::link()), ());
+    let on_save_run = {
+        let refusal = refusal.clone();
+        move |_: MouseEvent| {
+            let refusal = refusal.clone();
+            client.ask(query::saved_run(), move |answer| match answer {
+                Ok(run) => files::save(&run.file, &run.text),
+                Err(hint) => refusal.set(Some(hint.into())),
+            });
+        }
+    };
+    let save_run = html! {
+        <button id="save-run" type="button" onclick={on_save_run}>
+            { t!("Save the run for the command line") }
+        </button>
+    };
+    let text = match answer.as_deref() {
+        Some(Ok(text)) => text,
+        Some(Err(hint)) => {
+            return html! {
+                <SheetPanel id="share-sheet" title={t!("Share")}>
+                    <p>{ hint }</p>
+                    <p role="status" class="dim">{ (*refusal).clone() }</p>
+                    <p class="buttons">{ save_run }</p>
+                </SheetPanel>
+            };
+        }
+        None => {
+            return html! {
+                <SheetPanel id="share-sheet" title={t!("Share")}><p>{ "..." }</p></SheetPanel>
+            };
+        }
+    };
+    let is_long = is_long(text);
+    let on_save = {
+        let text = text.clone();
+        move |_: MouseEvent| files::save(FILE, &text)
+    };
+    html! {
+        <SheetPanel id="share-sheet" title={t!("Share")}>
+            <p>
+                { t!("This link opens the lab as it is now: the lesson at its current place, your \
+                      own runs, and the moment that you see. All of it is in the link; nothing is \
+                      sent to anybody.") }
+            </p>
+            <LinkField fragment={text.clone()}
+                if_long={t!("This lesson does not come with the program, so it is in the link. \
+                    Save a file instead, and drop it on this page.")} />
+            if let Some(hint) = &*refusal { <p role="status" class="dim">{ hint }</p> }
+            <p class="buttons">
+                <button id="save-lab" class={classes!(is_long.then_some("primary"))} type="button"
+                    onclick={on_save}>{ t!("Save as a file") }</button>
+                { save_run }
+            </p>
+            if props.can_replay { <ReplayCommand fragment={text.clone()} /> }
+        </SheetPanel>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ReplayProps {
+    fragment: AttrValue,
+}
+
+/// The command that plays the lab on real servers.
+#[component]
+fn ReplayCommand(props: &ReplayProps) -> Html {
+    let (field, status) = (use_node_ref(), use_state(|| None::<String>));
+    let is_long = is_long(&props.fragment);
+    // A fragment is URL-safe base64. The page's address is left out: it can contain a quote.
+    let command = format!("hashslot replay '{}'", if is_long { FILE } else { &props.fragment });
+    let on_copy = {
+        let (field, status) = (field.clone(), status.setter());
+        move |_: MouseEvent| {
+            status.set(Some(match copy(&field) {
+                true => t!("Copied."),
+                false => t!("The command is selected: press Ctrl+C."),
+            }));
+        }
+    };
+    html! {
+        <section class="replay">
+            <h3 id="replay-title">{ t!("Try it on real servers") }</h3>
+            <p>
+                { t!("This command repeats your steps on real servers on your computer. You need \
+                      hashslot, and either Docker or redis-server.") }
+            </p>
+            if is_long {
+                <p>{ t!("First save the lab as a file. Then run the command in its folder.") }</p>
+            }
+            <p class="link-row">
+                <input id="replay-command" ref={field} type="text" readonly=true
+                    aria-labelledby="replay-title" value={command} />
+                <button id="copy-command" type="button" onclick={on_copy}>
+                    { t!("Copy the command") }
+                </button>
+            </p>
+            <p role="status" class="dim">{ (*status).clone() }</p>
+        </section>
+    }
+}

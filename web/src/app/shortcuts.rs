@@ -1,0 +1,108 @@
+//! The page-wide keyboard shortcuts.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::{document, window};
+use hashslot_view::{Direction, Filter};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, KeyboardEvent};
+use yew::prelude::*;
+
+use crate::browser::dom::{close_menu, is_for_text};
+use crate::lab::client::LabClient;
+use crate::lab::model::{Action, Model, Playback, Sheet, Tab};
+use crate::lab::playback::Control;
+use crate::widgets::terminal;
+use crate::widgets::timeline::keys::move_of;
+
+/// Hook: hides the keys that an input method handles from all other listeners. While it composes a
+/// word, Enter, Escape and the arrows choose among its candidates.
+#[hook]
+pub fn use_input_methods() {
+    /// Safari sends the Enter that ends a composition after its end, with only this mark.
+    const PROCESSED_KEY_CODE: u32 = 229;
+    use_effect_with((), |()| {
+        let options = EventListenerOptions::run_in_capture_phase();
+        let listener = EventListener::new_with_options(&window(), "keydown", options, |event| {
+            let key = event.dyn_ref::<KeyboardEvent>();
+            if key.is_some_and(|key| key.is_composing() || key.key_code() == PROCESSED_KEY_CODE) {
+                event.stop_immediate_propagation();
+            }
+        });
+        move || drop(listener)
+    });
+}
+
+/// Hook: the global keyboard shortcuts: space, `.` and `,`, `>` and `<`, Home, the terminal, the
+/// dialogs, and Escape, which closes the topmost panel.
+#[hook]
+pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
+    let is_still = model.motion == Playback::Paused;
+    let is_presenting = model.panels.is_presenting;
+    let deps = (is_still, is_presenting, model.shown.clone(), client.clone());
+    use_effect_with(deps, move |(is_still, is_presenting, shown, client)| {
+        let (is_still, is_presenting) = (*is_still, *is_presenting);
+        let (shown, client) = (shown.clone(), client.clone());
+        // The listener must be able to prevent the default, or space would also scroll.
+        let active = EventListenerOptions::enable_prevent_default();
+        let listener =
+            EventListener::new_with_options(&document(), "keydown", active, move |event| {
+                let event: &KeyboardEvent = event.unchecked_ref();
+                if event.ctrl_key() || event.alt_key() || event.meta_key() {
+                    return;
+                }
+                if event.key() == "Escape" {
+                    if !close_menu() {
+                        client.dispatch(Action::Escape);
+                    }
+                    return;
+                }
+                // A command is no series of shortcuts, wherever the focus was when it began.
+                if is_for_text(event) || begins_command(event) && terminal::take_focus() {
+                    return;
+                }
+                if is_presenting && event.key() == "PageDown" {
+                    event.prevent_default();
+                    press_primary();
+                } else if is_presenting && event.key() == "PageUp" {
+                    event.prevent_default();
+                    Control::Step(Direction::Back, Filter::Moments)
+                        .execute(&client, shown.as_deref());
+                } else if let Some(wanted) = move_of(event, is_still) {
+                    event.prevent_default();
+                    wanted.execute(&client, shown.as_deref());
+                } else if let Some(action) = action_of(event) {
+                    event.prevent_default();
+                    client.dispatch(action);
+                }
+            });
+        move || drop(listener)
+    });
+}
+
+fn begins_command(event: &KeyboardEvent) -> bool {
+    matches!(event.key().as_bytes(), [sign] if sign.is_ascii_alphanumeric() || *sign == b'$')
+}
+
+/// Clicks the primary button; bound to a presentation clicker's forward key.
+fn press_primary() {
+    let button = document().query_selector("button#primary").ok().flatten();
+    if let Some(button) = button.and_then(|found| found.dyn_into::<HtmlElement>().ok()) {
+        button.click();
+    }
+}
+
+fn action_of(event: &KeyboardEvent) -> Option<Action> {
+    let tab = |tab| Some(Action::OpenTab(Some(tab)));
+    match event.key().as_str() {
+        "`" => Some(Action::ToggleTerminal),
+        "?" => Some(Action::OpenSheet(Some(Sheet::Keys))),
+        "s" => Some(Action::OpenSheet(Some(Sheet::Share))),
+        "p" => Some(Action::TogglePresent),
+        "1" => tab(Tab::Events),
+        "2" => tab(Tab::Beliefs),
+        "3" => tab(Tab::Why),
+        "4" => tab(Tab::Slots),
+        "5" => tab(Tab::Writes),
+        _ => None,
+    }
+}

@@ -1,0 +1,44 @@
+//! The medium that shows the page: a narrow screen, or paper.
+
+use gloo::events::EventListener;
+use gloo::utils::window;
+use web_sys::MediaQueryList;
+use yew::prelude::*;
+
+/// The media query for screens on which lesson and stage are stacked. Must match the style sheet.
+const NARROW: &str = "(max-width: 760px)";
+
+/// Hook: whether the screen is narrow; updated on resize and rotation.
+#[hook]
+pub fn use_is_narrow() -> bool {
+    let query = use_memo((), |()| window().match_media(NARROW).ok().flatten());
+    let is_narrow = {
+        let query = query.clone();
+        move || query.as_ref().as_ref().is_some_and(MediaQueryList::matches)
+    };
+    let state = use_state_eq(is_narrow.clone());
+    let setter = state.setter();
+    use_effect_with((), move |()| {
+        let on_change = move |_: &web_sys::Event| setter.set(is_narrow());
+        let listener =
+            query.as_ref().as_ref().map(|query| EventListener::new(query, "change", on_change));
+        move || drop(listener)
+    });
+    *state
+}
+
+/// Hook: whether the page is being printed, in which case the whole lesson is rendered.
+#[hook]
+pub fn use_is_printing() -> bool {
+    let state = use_state_eq(|| false);
+    let setter = state.setter();
+    use_effect_with((), move |()| {
+        let listen = |event: &'static str, is_printing: bool| {
+            let setter = setter.clone();
+            EventListener::new(&window(), event, move |_| setter.set(is_printing))
+        };
+        let listeners = [listen("beforeprint", true), listen("afterprint", false)];
+        move || drop(listeners)
+    });
+    *state
+}

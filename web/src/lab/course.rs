@@ -1,0 +1,175 @@
+//! The course's lesson list: the built-in levels, lessons and incidents, or the lessons of a
+//! teacher's folder.
+
+use std::rc::Rc;
+
+use hashslot_lab::{BuiltinLesson, course_order};
+use serde::Deserialize;
+use wasm_bindgen_futures::spawn_local;
+use yew::prelude::*;
+
+use super::LessonInfo;
+use super::route::Route;
+use crate::browser::site::is_in_class;
+use crate::browser::texts;
+
+/// The part of the course that an entry belongs to. A teacher's course has only lessons.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Part {
+    Level,
+    #[default]
+    Lesson,
+    Incident,
+}
+
+/// A level, lesson or incident of the course.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
+pub struct Entry {
+    /// The storage key of the lesson's progress.
+    pub key: String,
+    /// The storage key used by releases that published the lesson with its teacher's notes, if it
+    /// has any.
+    pub former_key: Option<String>,
+    /// The route that opens it.
+    #[serde(rename = "address")]
+    pub route: Route,
+    pub title: String,
+    pub about: String,
+    pub minutes: u32,
+    #[serde(skip)]
+    pub part: Part,
+}
+
+/// The contents of `worlds.json`.
+#[derive(Deserialize)]
+pub struct Offered {
+    #[serde(default)]
+    pub course: Vec<Entry>,
+    /// The build id of the page, if the server runs a class.
+    pub build: Option<String>,
+}
+
+/// Fetches `worlds.json`; `None` if that fails.
+pub async fn offered() -> Option<Offered> {
+    serde_json::from_str(&texts::load("worlds.json").await.ok()?).ok()
+}
+
+/// The lessons that `worlds.json` lists; none on a site with the built-in course.
+pub async fn load() -> Vec<Entry> {
+    offered().await.map(|offered| offered.course).unwrap_or_default()
+}
+
+/// The lessons in the order of the course: those that `worlds.json` lists, or else the built-in
+/// ones. The callback replaces them.
+#[hook]
+pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> (Rc<Vec<Entry>>, Callback<Vec<Entry>>) {
+    let own = use_state_eq(Rc::<Vec<Entry>>::default);
+    let on_course = use_callback(own.setter(), |course, setter| setter.set(Rc::new(course)));
+    let on_load = on_course.clone();
+    use_effect_with((), move |()| spawn_local(async move { on_load.emit(load().await) }));
+    let built_in = use_memo(built_in.clone(), |all| entries(all));
+    (if own.is_empty() && !is_in_class() { built_in } else { (*own).clone() }, on_course)
+}
+
+/// The built-in course: the levels, the lessons by chapter, and the incidents.
+fn entries(all: &[LessonInfo]) -> Vec<Entry> {
+    let entry = |lesson: &LessonInfo, part: Part| Entry {
+        key: lesson.id.clone(),
+        former_key: None,
+        route: Route::Lesson(lesson.id.clone()),
+        title: lesson.title.clone(),
+        about: lesson.about.clone(),
+        minutes: lesson.minutes,
+        part,
+    };
+    let levels = all.iter().filter(|info| info.is_level).map(|info| entry(info, Part::Level));
+    let lessons = course_order().filter_map(|id| all.iter().find(|info| info.id == id));
+    let incidents = all.iter().filter(|info| info.is_incident);
+    levels
+        .chain(lessons.map(|info| entry(info, Part::Lesson)))
+        .chain(incidents.map(|info| entry(info, Part::Incident)))
+        .collect()
+}
+
+/// Whether `name` is the address of a teacher's file, with or without its number. An address has
+/// `_5f` for `_`, and `_20` for a space.
+pub fn is_named(address: &str, name: &str) -> bool {
+    let (address, name) = (address.replace("_20", "-"), name.replace("%20", "-"));
+    let (address, name) = (address.replace("_5f", "-"), name.replace('_', "-"));
+    let bare = address.trim_start_matches(|letter: char| letter.is_ascii_digit());
+    let name = name.replace('%', "_");
+    [&*address, bare.trim_start_matches('-')].iter().any(|known| known.eq_ignore_ascii_case(&name))
+}
+
+/// The entries of one part, in order.
+pub fn part(course: &[Entry], part: Part) -> impl Iterator<Item = &Entry> {
+    course.iter().filter(move |entry| entry.part == part)
+}
+
+/// The id of level 1, with which a newcomer starts.
+pub fn first_level() -> &'static str {
+    BuiltinLesson::all().find(|builtin| builtin.is_level()).expect("levels are built in").id
+}
+
+/// Whether a newcomer may start with this built-in lesson: it is a level, or one of the
+/// introductions that the levels have replaced.
+pub fn is_introductory(key: &str) -> bool {
+    let is_in_chapter = course_order().any(|id| id == key);
+    BuiltinLesson::find(key).is_some_and(|builtin| !builtin.is_incident() && !is_in_chapter)
+}
+
+/// The entry after the open one; the last level leads to the first incident. A variant has a key
+/// of its own, so the title counts too.
+pub fn next<'a>(course: &'a [Entry], key: &str, title: &str) -> Option<&'a Entry> {
+    let by_key = course.iter().position(|entry| entry.key == key);
+    let Some(at) = by_key.or_else(|| course.iter().position(|entry| entry.title == title)) else {
+        // A built-in lesson that is in no chapter leads to the first chapter.
+        let first = BuiltinLesson::find(key).and(course_order().next())?;
+        return course.iter().find(|entry| entry.key == first);
+    };
+    let open = course[at].part;
+    let later = &course[at + 1..];
+    part(later, open).next().or_else(|| part(later, Part::Incident).find(|_| open == Part::Level))
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_lab::BUILTIN_INCIDENTS;
+    use hashslot_lab::BUILTIN_LEVELS;
+
+    use super::*;
+
+    #[test]
+    fn a_file_is_named_with_or_without_its_number() {
+        for name in ["my-cart", "my_cart", "My%20cart", "01-my_cart"] {
+            assert!(is_named("01-my_5fcart", name), "{name}");
+        }
+        assert!(is_named("02_20_e8_bd_a6", "%E8%BD%A6") && !is_named("01-my-cart", "cart"));
+    }
+
+    fn after(key: &str) -> Option<String> {
+        let all: Vec<_> = BuiltinLesson::all().map(BuiltinLesson::describe).collect();
+        next(&entries(&all), key, "").map(|entry| entry.key.clone())
+    }
+
+    #[test]
+    fn next_follows_the_levels_to_the_first_incident() {
+        let followers = BUILTIN_LEVELS[1..].iter().chain(BUILTIN_INCIDENTS);
+        for (level, follower) in BUILTIN_LEVELS.iter().zip(followers) {
+            assert_eq!(after(level.id).as_deref(), Some(follower.id));
+        }
+    }
+
+    #[test]
+    fn next_follows_the_chapters_to_their_end() {
+        assert_eq!(after("from-outside").as_deref(), Some("replication"));
+        assert_eq!(after(course_order().last().unwrap()), None);
+    }
+
+    #[test]
+    fn a_lesson_in_no_chapter_leads_to_the_first_chapter_if_it_is_built_in() {
+        assert_eq!(after("first-five-minutes").as_deref(), Some("hash-slots"));
+        assert_eq!(after("why-a-cluster").as_deref(), Some("hash-slots"));
+        assert_eq!(after("own-1234"), None);
+    }
+}

@@ -1,0 +1,65 @@
+//! The actions that change the UI state.
+
+use std::rc::Rc;
+
+use hashslot_base::Layers;
+use hashslot_lesson::format::LookTarget;
+use yew::AttrValue;
+
+use super::{Arrival, ClusterCopy, Doctor, Editor, Pace, Sheet, Tab, TerminalInput};
+use crate::lab::ResponseKind;
+use crate::lab::transport::ConnectionState;
+
+/// An action of the model's reducer.
+#[derive(Clone)]
+pub enum Action {
+    /// The state of the connection changed.
+    ConnectionChanged(ConnectionState),
+    /// Closes the current lesson, because another one is being opened.
+    CloseLesson,
+    /// Opens the Why tab with this content.
+    Explain(super::Explanation),
+    /// Closes the current lesson, and shows Diagnose.
+    OpenDoctor(Doctor),
+    /// Closes the current lesson, because the copy of a real cluster is being opened.
+    OpenCopy(Rc<ClusterCopy>),
+    /// Closes the current lesson, and shows the editor.
+    OpenEditor(Editor),
+    Answered(ResponseKind),
+    /// The response to an action of the learner; the stage plays its outcome automatically.
+    Acted(ResponseKind),
+    /// The response to a periodic poll of a served cluster, or to a tick of the sandbox.
+    Polled(ResponseKind),
+    Play,
+    /// Runs the sandbox at full speed.
+    Rush,
+    Pause,
+    /// Pauses playback before a seek, so that it stays at the state that is returned.
+    Look,
+    SetPace(Pace),
+    /// Shows a one-off status message.
+    Status(AttrValue),
+    OpenTab(Option<Tab>),
+    OpenSheet(Option<Sheet>),
+    ToggleTerminal,
+    ShowTerminal(bool),
+    /// Makes the terminal as wide as the page, or as the column again.
+    WidenTerminal(bool),
+    /// Opens and focuses the terminal, and connects it to this node, if any.
+    Connect(Option<u16>),
+    Terminal(TerminalInput),
+    /// Opens the terminal in full width, and prints these lines there.
+    Print(Vec<String>),
+    TogglePresent,
+    Busy(bool),
+    /// A lesson was opened: how it was entered, and the lab's response.
+    Arrived(Arrival, ResponseKind),
+    /// Shows an important notice; `None` dismisses it.
+    Notice(Option<AttrValue>),
+    Highlight(Vec<LookTarget>),
+    ShowLayers(Layers),
+    /// A click on a node chose this option of the open prediction.
+    Pick(usize),
+    /// Closes the topmost panel.
+    Escape,
+}

@@ -1,0 +1,215 @@
+//! The UI state. Only the reducer changes it, except that the terminal empties its queue.
+//!
+//! The lab owns the simulation state. The model holds the latest response, the playback state, and
+//! which panels are open.
+
+mod action;
+mod aliases;
+mod mode;
+mod panels;
+mod reducer;
+mod terminal_queue;
+mod tools;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use hashslot_base::Layers;
+use hashslot_diagnosis::report::Diagnosis;
+use yew::prelude::*;
+
+use super::reveal::{Hold, Revealed};
+use super::worlds::World;
+use super::{Lesson, LessonInfo, Pause, Reason, Redirected, RunnerRequest, ViewState};
+pub use action::Action;
+pub use aliases::Aliases;
+pub use mode::{Activity, PageMode, current_task, open_incident};
+pub use panels::{ClassSheet, Form, Panels, Sheet, Tab};
+pub use terminal_queue::{TerminalInput, TerminalQueue};
+pub use tools::{ClusterCopy, CopySource, Doctor, Editor, OpenDraft};
+
+/// The UI state of one world.
+#[derive(Clone, Default, PartialEq)]
+pub struct Model {
+    pub mode: PageMode,
+    pub engine: Option<AttrValue>,
+    pub lessons: Rc<Vec<LessonInfo>>,
+    pub lesson: Option<Arc<Lesson>>,
+    /// The storage key of the open lesson's progress.
+    pub key: Option<AttrValue>,
+    pub shown: Option<Rc<ViewState>>,
+    pub why: Option<Rc<Explanation>>,
+    /// The latest redirects of real clients, oldest first.
+    pub redirects: Rc<Vec<Redirected>>,
+    pub motion: Playback,
+    /// Whether playback is showing the result of the learner's last action. It then does not stop
+    /// at decisions.
+    pub is_following: bool,
+    pub hold: Option<Hold>,
+    /// Whether the sandbox runs as fast as it can, until redis-cli has finished.
+    pub is_rushing: bool,
+    pub terminal_queue: TerminalQueue,
+    /// The layers that the learner chose for this lesson.
+    pub layers: Option<Layers>,
+    /// The option of the open prediction that was chosen by a click on a node.
+    pub picked: Option<usize>,
+    pub pace: Pace,
+    pub error: Option<UiError>,
+    /// A one-off status message, such as how an opened link differs from what was shared.
+    pub note: Option<AttrValue>,
+    /// Whether a request has been pending for a noticeable time.
+    pub is_busy: bool,
+    pub arrival: Arrival,
+    /// An important notice, shown until the user closes it.
+    pub notice: Option<AttrValue>,
+    /// The progress message while a cluster is forming.
+    pub forming: Option<AttrValue>,
+    pub connection: ConnectionStatus,
+    pub panels: Panels,
+    /// The number of the user's actions in this lesson.
+    pub actions: u32,
+}
+
+/// The answer that the Why tab shows.
+#[derive(Clone, PartialEq)]
+pub enum Explanation {
+    /// The causal chain of an event or a belief.
+    Chain(Vec<Reason>),
+    Node(Box<Diagnosis>),
+    /// The shown branch is the run of the experiment of `diagnosis`, which was made on `branch`.
+    Rerun {
+        diagnosis: Box<Diagnosis>,
+        branch: usize,
+    },
+}
+
+/// The way in which the open lesson was entered.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub enum Arrival {
+    #[default]
+    Anew,
+    /// Resumed from stored progress.
+    Resumed,
+    /// Opened from a shared link, while the user has stored progress of their own in this lesson.
+    Visit,
+    /// Opened by "Try it yourself" on a static page, at the moment of its figure.
+    Figure,
+    /// Restarted. Holds the previous lab as a link, so that the restart can be undone.
+    Again(AttrValue),
+}
+
+impl Arrival {
+    /// Whether the lab is the user's own work, which is stored as progress and scored.
+    pub fn is_own(&self) -> bool {
+        !matches!(self, Arrival::Visit | Arrival::Figure)
+    }
+}
+
+/// The state of the connection to the worker or server.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum ConnectionStatus {
+    /// Not connected yet.
+    #[default]
+    Connecting,
+    Connected,
+    /// Disconnected; the next attempt is in `retry_s` seconds.
+    Disconnected {
+        retry_s: u32,
+    },
+}
+
+impl ConnectionStatus {
+    pub fn is_disconnected(self) -> bool {
+        matches!(self, ConnectionStatus::Disconnected { .. })
+    }
+}
+
+/// The playback state.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Playback {
+    #[default]
+    Paused,
+    /// Playback has just started: the next state is shown without delay.
+    Starting,
+    Playing,
+}
+
+/// The playback speed. It does not affect the simulation.
+#[derive(Clone, Copy, Default, PartialEq, Debug)]
+pub enum Pace {
+    /// Event by event, each shown long enough to be read, skipping idle time. Stops at decisions.
+    #[default]
+    Story,
+    /// Event by event, without stopping at decisions.
+    Film,
+    /// A constant rate, in simulated seconds per real second. Stops at decisions.
+    Steady(f64),
+}
+
+/// An error to show to the user.
+#[derive(Clone, PartialEq)]
+pub enum UiError {
+    /// The worker crashed; no further requests are possible.
+    Crashed,
+    /// A request was rejected; the lab is still usable.
+    Rejected(AttrValue),
+    /// The lesson has errors; holds the formatted diagnostics.
+    InvalidLesson(Vec<AttrValue>),
+}
+
+impl Model {
+    /// The state of `world` before its lab has answered.
+    pub fn new(world: World) -> Model {
+        let mode = match world {
+            World::Page => PageMode::Learning,
+            World::Served => PageMode::Served,
+        };
+        Model { mode, ..Model::default() }
+    }
+
+    /// The part of the lesson that the column shows.
+    pub fn revealed(&self) -> Option<Revealed> {
+        let revealed = Revealed::of(self.shown.as_ref()?, self.hold);
+        let is_playing = self.is_following && self.motion != Playback::Paused;
+        Some(if is_playing { revealed.during_playback() } else { revealed })
+    }
+
+    /// The block index of the unanswered prediction, if any. There is none at the moment of a
+    /// figure, where the stage must show all that the figure does.
+    pub fn question(&self) -> Option<usize> {
+        let is_at_figure = self.arrival == Arrival::Figure && self.actions == 0;
+        let state = &self.shown.as_ref().filter(|_| self.hold.is_none() && !is_at_figure)?.lesson;
+        match state.ask {
+            RunnerRequest::Predict { block } if state.pause == Pause::Waiting => Some(block),
+            _ => None,
+        }
+    }
+
+    /// The activity that the lab has open; a lesson while it has none.
+    pub fn activity(&self) -> Activity<'_> {
+        self.shown.as_deref().map_or(Activity::Lesson, Activity::of)
+    }
+
+    /// Whether an incident is open.
+    pub fn is_investigating(&self) -> bool {
+        matches!(self.activity(), Activity::Incident(incident) if incident.is_open())
+    }
+
+    /// The open tab of the dock. There is none during an incident, since it would show the cause.
+    pub fn tab(&self) -> Option<Tab> {
+        self.panels.tab.filter(|_| !self.is_investigating())
+    }
+
+    /// Whether the sandbox is open.
+    pub fn is_sandbox(&self) -> bool {
+        self.activity().is_sandbox()
+    }
+
+    /// Whether a level is open.
+    pub fn is_level(&self) -> bool {
+        self.activity().is_level()
+    }
+}
+
+#[cfg(test)]
+mod tests;

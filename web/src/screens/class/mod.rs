@@ -1,0 +1,82 @@
+//! A live class: the page of the teacher or of a student of `hashslot class`.
+//!
+//! The lab is the ordinary one. [`ClassRoot`] wraps it, keeps the connection, and moves a
+//! follower's lab along. The header and the lesson column ask for the [`Mode`], and then show the
+//! controls of the class. `page.js` decides the role, and gives each class its own storage.
+
+mod ballot;
+mod banner;
+mod fit;
+mod follow;
+mod foot;
+mod hand_in;
+mod invitation;
+mod join;
+mod poll;
+mod question;
+mod reports;
+mod root;
+mod roster;
+mod socket;
+mod solvers;
+mod state;
+mod student_form;
+mod tools;
+mod update;
+
+use std::rc::Rc;
+
+use hashslot_lab::class::{Refusal, Request};
+use yew::prelude::*;
+
+use crate::browser::locale;
+use crate::lab::course;
+pub use foot::foot;
+pub use hand_in::HandInButton;
+pub use question::Question;
+pub use root::ClassRoot;
+pub use tools::ClassTools;
+
+/// The role of this page in a class. It is a context of its own, because it rarely changes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Mode {
+    Teaching,
+    Following,
+    OwnPace,
+}
+
+/// The context of the components of a class.
+#[derive(Clone, PartialEq)]
+struct Class {
+    state: UseReducerHandle<state::State>,
+    on_send: Callback<Request>,
+    /// The storage key of the open lesson, if it is one of the class.
+    lesson: Option<AttrValue>,
+    /// Whether the open lab is the user's work, and not a link that somebody has shared.
+    is_own: bool,
+    /// The lessons of the class; empty until they are loaded.
+    course: Rc<Vec<course::Entry>>,
+}
+
+impl Class {
+    /// The storage key of the open lesson, if the work in it counts.
+    fn own_lesson(&self) -> Option<&str> {
+        self.lesson.as_deref().filter(|_| self.is_own)
+    }
+}
+
+/// Hook: the mode; `None` outside a class.
+#[hook]
+pub fn use_mode() -> Option<Mode> {
+    use_context::<Mode>()
+}
+
+#[hook]
+fn use_class() -> Class {
+    use_context::<Class>().expect("only a class has these components")
+}
+
+/// Renders the reason of a refusal. A server of version 0.2.0 sends only the English `hint`.
+fn render_reason(hint: &str, reason: Option<&Refusal>) -> String {
+    reason.map_or_else(|| hint.to_owned(), |refusal| locale::render(&refusal.reason()))
+}

@@ -1,0 +1,113 @@
+//! An open incident: the symptom, what must work again, the hints, and the button that checks.
+
+use hashslot_lesson::incident::{
+    CheckResult, IncidentCheck, IncidentRequest, IncidentState, TOOLS,
+};
+use hashslot_message::Message;
+use yew::prelude::*;
+
+use super::debrief::verdict_row;
+use super::programs::Programs;
+use super::{enter, request};
+use crate::browser::locale::{render, t};
+use crate::lab::client::LabClient;
+use crate::widgets::prose::prose;
+
+/// Renders the task of an open incident.
+pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
+    let ask = |kind| request(client, kind);
+    let ports: Vec<u16> = incident.nodes.iter().map(|node| node.port).collect();
+    let is_improving = incident.earlier.is_some();
+    let checks = incident.checks.iter().map(|wanted| check(wanted, client));
+    let has_failed =
+        incident.checks.iter().any(|check| matches!(check.result, CheckResult::Failed(_)));
+    html! {
+        <>
+            if let Some(report) = incident.earlier.as_ref().map(|verdict| verdict.report()) {
+                <section id="to-improve" class="card" aria-label={t!("Improve my repair")}>
+                    <span class="kind">{ t!("It works, but this is still open") }</span>
+                    <ul class="checks">
+                        { for report.iter().filter(|row| !row.is_good).map(verdict_row) }
+                    </ul>
+                </section>
+            } else {
+                <blockquote id="symptom">{ prose(&incident.symptom) }</blockquote>
+            }
+            <section class="card goal" aria-label={t!("Your task")}>
+                <span class="kind">{ t!("The check will try this") }</span>
+                <ul class="checks">{ for checks }</ul>
+                if has_failed {
+                    <p class="setback" role="status" key={incident.declarations}>
+                        { t!("Check {number}: it does not work yet.",
+                            number = incident.declarations) }
+                    </p>
+                }
+                <div role="status">
+                    if !incident.hints.is_empty() {
+                        <ol class="hints">
+                            for hint in &incident.hints { <li>{ prose(hint) }</li> }
+                        </ol>
+                    }
+                </div>
+            </section>
+            if !incident.programs.is_empty() {
+                <Programs names={incident.programs.clone()} {ports} />
+            }
+            <details id="operator-tools">
+                <summary>{ t!("What you can type") }</summary>
+                <dl>
+                    { for TOOLS.iter().map(|&(line, effect)| html! {
+                        <div>
+                            <dt><code>{ line }</code></dt>
+                            <dd>{ render(&Message::plain(effect)) }</dd>
+                        </div>
+                    }) }
+                </dl>
+            </details>
+            <p class="buttons next-action">
+                <button id="declare" class="primary" type="button"
+                    onclick={ask(IncidentRequest::DeclareThenAsk)}>
+                    { t!("Check my repair") }
+                </button>
+                // The button stays after the last hint, or Give up would take its place.
+                if !is_improving && incident.hints_left + incident.hints.len() > 0 {
+                    <button class="hint" type="button" disabled={incident.hints_left == 0}
+                        onclick={ask(IncidentRequest::Hint)}>
+                        { t!("Hint ({left})", left = incident.hints_left) }
+                    </button>
+                }
+                <button class="give-up" type="button"
+                    onclick={ask(IncidentRequest::GiveUpThenAsk)}>
+                    { if is_improving { t!("Back to the result") } else { t!("Give up") } }
+                </button>
+            </p>
+        </>
+    }
+}
+
+fn check(check: &IncidentCheck, client: &LabClient) -> Html {
+    let (class, sign, spoken) = match check.result {
+        CheckResult::Passed => ("met", "\u{2713}", t!("Worked:")),
+        CheckResult::Failed(_) => ("broken", "\u{2717}", t!("Failed:")),
+        CheckResult::Untried => ("open", "", t!("Open:")),
+    };
+    html! {
+        <li {class}>
+            <span class="box" aria-hidden="true">{ sign }</span>
+            <div>
+                <span class="unseen">{ spoken }{ " " }</span>
+                if check.is_command {
+                    <code>{ &check.text }</code>
+                    <button class="send" type="button"
+                        aria-label={t!("Send {command}", command = check.text)}
+                        onclick={enter(client, check.text.clone())}>{ t!("Send") }</button>
+                } else {
+                    { render(&check.label) }
+                }
+                if let Some(failure) = &check.failure {
+                    <p class="result-of-check">{ render(failure) }</p>
+                }
+            </div>
+        </li>
+    }
+}

@@ -1,0 +1,18 @@
+//! The page of a level: its column with the tour and the challenge, and the line under the stage.
+//! The gestures on the nodes are in `components/stage/offers.rs`.
+
+mod buttons;
+mod challenge;
+mod column;
+mod controls;
+mod day_chart;
+mod ending;
+mod finale;
+mod focus;
+mod plan;
+mod result;
+mod star_cause;
+mod tour;
+
+pub use column::LevelColumn;
+pub use finale::Finale;

@@ -1,0 +1,63 @@
+//! A script line on the page. A step that only the simulator knows is marked as such, so that
+//! nobody takes `kill 7001` for a shell command.
+
+use hashslot_message::{Message, message};
+use hashslot_sim::step::{Line, Step};
+use hashslot_view::{EventCategory, EventDescription};
+use yew::prelude::*;
+
+use crate::browser::locale::{node_names, render, t};
+
+/// Whether a script line is neither a Redis command nor a use of redis-cli.
+pub fn is_simulated(line: &str) -> bool {
+    Line::parse(line).is_ok_and(|line| match line {
+        Line::Step(Step::RedisCli(call)) => call.is_simulator_only(),
+        Line::Step(step) => {
+            !matches!(*step.without_address(), Step::Command { .. } | Step::Answer(_))
+        }
+        Line::Ask(_) => true,
+    })
+}
+
+/// The value of `data-simulated`. The style sheet shows it, so it is not copied with the line.
+pub fn badge(is_simulated: bool) -> Option<String> {
+    is_simulated.then(|| t!("simulator"))
+}
+
+/// The sentence for a step of the user, with the names that the cards show.
+pub fn own_step(line: &str) -> Message {
+    message!("You: {text}", text = node_names().in_step(line))
+}
+
+/// The text of an event. A step has its nodes in plain text, so the locale cannot name them.
+pub fn event_text(event: &EventDescription) -> String {
+    match &event.category {
+        EventCategory::Step(line) if !node_names().is_empty() => render(&own_step(line)),
+        _ => render(event.sentence.message()),
+    }
+}
+
+/// Renders a script line within a sentence.
+pub fn step_line(line: &str) -> Html {
+    html! { <code data-simulated={badge(is_simulated(line))}>{ line }</code> }
+}
+
+/// Renders a script line as a row of a console.
+pub fn step_row(line: &str) -> Html {
+    html! { <code class="prompt" data-simulated={badge(is_simulated(line))}>{ line }</code> }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_lines_that_no_real_terminal_takes_are_marked() {
+        for line in ["$ kill 7001", "$ run 1s", "$ log 7000"] {
+            assert!(is_simulated(line), "{line}");
+        }
+        for line in ["7001> CLUSTER FAILOVER", "> GET kill", "$ redis-cli -p 7000 PING"] {
+            assert!(!is_simulated(line), "{line}");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! A node's diagnosis in the Why tab: the problem, its causes, the obstacle, and the remedies.
+
+use hashslot_base::SimDuration;
+use hashslot_diagnosis::report::{Diagnosis, Finding, Obstacle, Outlook, Remedy, Severity};
+use hashslot_view::EventDescription;
+use yew::prelude::*;
+
+use super::rerun;
+use super::why::event_button;
+use crate::browser::locale::{current, node_names, render, t};
+use crate::lab::client::LabClient;
+use crate::widgets::clock::format_time;
+
+/// Renders a diagnosis that was made on `branch`. `shown` is the trace position of the displayed
+/// event.
+pub fn view(
+    diagnosis: &Diagnosis,
+    (branch, shown): (usize, Option<usize>),
+    client: &LabClient,
+) -> Html {
+    let has_risk = diagnosis.next_failure.as_ref().is_some_and(|next| next.is_risk == Some(true));
+    let tone = match diagnosis.finding.as_ref().map(|finding| finding.severity) {
+        None if !has_risk => "sound",
+        Some(Severity::Outage) => "outage",
+        _ => "warning",
+    };
+    let next_failure = diagnosis.next_failure.as_ref().map(|next| {
+        html! { <p class="next-failure">{ next.sentence.render(current()) }</p> }
+    });
+    let experiment = diagnosis.experiment.as_ref().map(|found| {
+        html! {
+            <div class="experiment">
+                <p>{ rerun::sentence(&found.message()) }</p>
+                { for rerun::open_button(diagnosis, branch, client) }
+            </div>
+        }
+    });
+    let mut evidence = [experiment, next_failure];
+    if diagnosis.experiment.as_ref().is_some_and(|found| found.is_about_risk) {
+        evidence.reverse();
+    }
+    let of_clients = |found: &Finding| {
+        html! {
+            <>
+                <h3 class="topic">{ render(&found.client_message()) }</h3>
+                { details(found, diagnosis.elapsed, shown, client) }
+            </>
+        }
+    };
+    html! {
+        <section id="diagnosis">
+            <div class={classes!("finding", tone)} role="status">
+                <h3>
+                    { diagnosis.status.render(current()) }
+                    <time>{ format_time(diagnosis.elapsed) }</time>
+                </h3>
+                <p>{ render(&diagnosis.summary()) }</p>
+                { for evidence.into_iter().flatten() }
+            </div>
+            if let Some(finding) = &diagnosis.finding {
+                { details(finding, diagnosis.elapsed, shown, client) }
+            }
+            if let Some(other) = &diagnosis.other_finding {
+                <h3 class="topic">{ render(&other.other_message()) }</h3>
+                { details(other, diagnosis.elapsed, shown, client) }
+            }
+            { for diagnosis.client_findings.iter().map(of_clients) }
+        </section>
+    }
+}
+
+fn details(finding: &Finding, at: SimDuration, shown: Option<usize>, client: &LabClient) -> Html {
+    let causes = |causes: &[EventDescription]| {
+        let item = |cause| html! { <li>{ event_button(cause, "", shown, client) }</li> };
+        html! { if !causes.is_empty() { <ul class="causes">{ for causes.iter().map(item) }</ul> } }
+    };
+    let earlier = |obstacle: &Obstacle| {
+        html! { <><p>{ render(&obstacle.earlier_message()) }</p>{ causes(&obstacle.causes) }</> }
+    };
+    html! {
+        <>
+            if !finding.causes.is_empty() {
+                <h3 class="topic">{ t!("Cause") }</h3>
+                { causes(&finding.causes) }
+            }
+            { for finding.earlier_obstacles.iter().map(earlier) }
+            if let Some(outlook) = finding.outlook.sentence() {
+                <h3 class="topic">{ outlook.render(current()) }</h3>
+            }
+            if let Outlook::Persists(Some(obstacle)) = &finding.outlook {
+                <p>{ obstacle.reason.render(current()) }</p>
+                { causes(&obstacle.causes) }
+            }
+            if let Some(delay) = finding.delay_message() {
+                <p>{ render(&delay) }</p>
+            }
+            if !finding.remedies.is_empty() || finding.advice.is_some() {
+                <h3 class="topic">{ t!("What helps") }</h3>
+            }
+            { for finding.remedies.iter().map(|found| remedy(found, at, client)) }
+            if let Some(advice) = &finding.advice {
+                <p class="advice">{ advice.render(current()) }</p>
+            }
+        </>
+    }
+}
+
+/// Renders a remedy, with a button that plays it from the diagnosed instant `at`.
+fn remedy(remedy: &Remedy, at: SimDuration, client: &LabClient) -> Html {
+    let (client, lines) = (client.clone(), remedy.steps.clone());
+    let on_try = move |_: MouseEvent| client.try_remedy(lines.clone(), at);
+    let step = |step: &String| html! { <li><code>{ node_names().in_step(step) }</code></li> };
+    html! {
+        <div class={classes!("remedy", remedy.loss.as_ref().map(|_| "lossy"))}>
+            <p>{ remedy.render(current()) }</p>
+            <ul>{ for remedy.steps.iter().map(step) }</ul>
+            <button type="button" onclick={on_try}>{ t!("Try it on a branch") }</button>
+        </div>
+    }
+}

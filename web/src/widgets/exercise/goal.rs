@@ -1,0 +1,260 @@
+//! A `goal` block: a task for the learner, who acts in the terminal and on the stage.
+//!
+//! The card shows the allowed tools and how much of the budget is spent. The lab, not the card,
+//! decides when the goal is reached.
+
+use hashslot_lesson::format::{ConditionKind, Goal, Tool};
+use hashslot_lesson::goal::Check;
+use hashslot_message::plural;
+use web_sys::{HtmlElement, ScrollLogicalPosition};
+use yew::prelude::*;
+
+use super::checklist::checks;
+use super::prediction::show_answer;
+use crate::browser::dom::scroll_to;
+use crate::browser::locale::{self, gap, markup, t, tn};
+use crate::lab::client::{LabClient, use_lab_client};
+use crate::lab::model::Action;
+use crate::lab::{RequestKind, RunnerRequest};
+use crate::widgets::console::step::step_row;
+use crate::widgets::prose::{inline_md, prose};
+use crate::widgets::stars;
+
+/// The verbs that the menu of a node offers.
+const MENU_VERBS: [&str; 5] = ["kill", "crash", "pause", "resume", "restart"];
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub goal: Goal,
+    /// The result; `None` while the goal is open.
+    pub verdict: Option<RunnerRequest>,
+    /// The state of the attempt; `None` unless this is the lesson's current block.
+    pub attempt: Option<Attempt>,
+    /// Whether the text after the goal speaks of its result.
+    pub has_result_text: bool,
+    /// Whether presenter mode is on, in which the answer can be shown without an attempt.
+    pub is_for_room: bool,
+    pub on_do: Callback<RequestKind>,
+}
+
+/// The learner's attempt at the shown time.
+#[derive(Clone, PartialEq)]
+pub struct Attempt {
+    /// The budget that the steps have used.
+    pub spent: u32,
+    pub checks: Vec<Check>,
+    /// Whether the learner has taken a step, or has let time pass.
+    pub has_begun: bool,
+    pub is_out_of_steps: bool,
+    /// The index of the goal's note that applies.
+    pub note: Option<usize>,
+    /// Whether the stage is playing the last step.
+    pub is_playing: bool,
+}
+
+#[component]
+pub fn GoalBlock(props: &Props) -> Html {
+    let client = use_lab_client();
+    let (hints, card) = (use_state(|| 0), use_node_ref());
+    let Goal { task, budget, wanted, .. } = &props.goal;
+    let attempt = props.attempt.as_ref();
+    let open = attempt.filter(|_| props.verdict.is_none());
+    let setback = open.and_then(setback);
+    use_effect_with((*hints, setback.clone()), {
+        let card = card.clone();
+        move |(hints, setback)| {
+            let card = card.cast::<HtmlElement>().filter(|_| *hints > 0 || setback.is_some());
+            card.inspect(|card| scroll_to(card, ScrollLogicalPosition::End));
+        }
+    });
+    let is_reached =
+        matches!(props.verdict, Some(RunnerRequest::GoalVerdict { spent: Some(_), .. }));
+    // A learner who has reached the goal may begin again, to need fewer steps.
+    let is_retrying = is_reached
+        && attempt.is_some_and(|attempt| {
+            attempt.spent == 0 && attempt.checks.iter().any(|check| *check != Check::Met)
+        });
+    let states = match is_reached && !is_retrying {
+        true => vec![Check::Met; wanted.len()],
+        false => attempt.map(|attempt| attempt.checks.clone()).unwrap_or_default(),
+    };
+    let is_won = is_reached && !is_retrying;
+    let note = attempt.filter(|attempt| !attempt.is_playing).and_then(|attempt| attempt.note);
+    let note = note.and_then(|note| props.goal.notes.get(note));
+    html! {
+        <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label={t!("Goal")}
+            ref={card}>
+            <div class="task"><span class="kind">{ t!("Your turn") }</span>{ prose(task) }</div>
+            { checks(&props.goal, &states) }
+            if !is_won {
+                <p>
+                    { tools(&props.goal) }
+                    if let Some(attempt) = attempt.filter(|_| budget.most > 1) {
+                        <span class="spent" role="status">
+                            { gap() }
+                            { tn!(budget.most, "{spent} of {count} step used.",
+                                "{spent} of {count} steps used.", spent = attempt.spent) }
+                        </span>
+                    }
+                    <span class="par">{ gap() }{ par(&props.goal) }</span>
+                </p>
+            }
+            if *hints > 0 && !is_won {
+                <ol class="hints" role="status">
+                    { for props.goal.hints.iter().take(*hints).map(|hint| html! {
+                        <li>{ inline_md(hint) }</li>
+                    }) }
+                </ol>
+            }
+            if let Some((_, note)) = note {
+                <p class="note" role="status">{ inline_md(note) }</p>
+            }
+            if let Some(setback) = setback {
+                <p class="setback" role="status">{ setback }</p>
+            }
+            if let Some(attempt) = open {
+                { buttons(props, attempt, &hints, &client) }
+            } else if let Some(RunnerRequest::GoalVerdict { spent, .. }) = &props.verdict {
+                { verdict(props, *spent, is_retrying) }
+            }
+        </section>
+    }
+}
+
+/// Whether the menus of the nodes are enough to reach the goal.
+fn needs_no_typing(goal: &Goal) -> bool {
+    let is_in_menu = |tool: &Tool| match tool {
+        Tool::Verb(verb) => MENU_VERBS.contains(&&**verb),
+        Tool::Gesture(_) => true,
+        Tool::Command(_) => false,
+    };
+    goal.tools.iter().all(is_in_menu)
+        && !goal.wanted.iter().any(|wanted| matches!(wanted.what, ConditionKind::Answer { .. }))
+}
+
+fn tools(goal: &Goal) -> Html {
+    let tool = |(index, tool): (usize, &Tool)| {
+        let separator = (index > 0).then(|| locale::current().list_separator());
+        html! { <>{ for separator }<code>{ tool.to_string() }</code></> }
+    };
+    let tools: Html = goal.tools.iter().enumerate().map(tool).collect();
+    match needs_no_typing(goal) {
+        true => markup!("Click a node, or type {tools}.", tools = tools),
+        false => markup!("You can use {tools}.", tools = tools),
+    }
+}
+
+/// Announces the stars.
+fn par(goal: &Goal) -> String {
+    tn!(goal.par(), "Three stars for {count} step.", "Three stars for {count} steps or fewer.")
+}
+
+/// A message for an attempt that cannot reach the goal any more; otherwise `None`.
+fn setback(attempt: &Attempt) -> Option<String> {
+    if attempt.is_playing {
+        None
+    } else if attempt.checks.iter().any(|check| matches!(check, Check::Broken(_))) {
+        Some(t!("It did not last long enough. Begin again, and act earlier or differently."))
+    } else {
+        let has_failed = attempt.is_out_of_steps || attempt.checks.iter().any(|it| it.is_lost());
+        has_failed.then(|| t!("This did not reach the goal. Try another way."))
+    }
+}
+
+/// Renders the buttons of an open goal. The first one keeps the focus when its purpose changes.
+fn buttons(
+    props: &Props,
+    attempt: &Attempt,
+    hints: &UseStateHandle<usize>,
+    client: &LabClient,
+) -> Html {
+    let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
+    if props.is_for_room {
+        return show_answer(ask(RequestKind::Continue));
+    }
+    let (client, has_failed) = (client.clone(), setback(attempt).is_some());
+    let (class, words, onclick) = if attempt.is_playing {
+        let skip = Callback::from(move |_| client.look(RequestKind::CatchUp));
+        ("skip", t!("Skip ahead \u{2192}"), skip)
+    } else if has_failed {
+        ("primary again", t!("Begin again"), ask(RequestKind::BackToLesson))
+    } else {
+        let class = if needs_no_typing(&props.goal) { "type" } else { "primary type" };
+        (
+            class,
+            t!("Use the terminal"),
+            Callback::from(move |_| client.dispatch(Action::Connect(None))),
+        )
+    };
+    let on_hint = {
+        let hints = hints.clone();
+        move |_: MouseEvent| hints.set(*hints + 1)
+    };
+    html! {
+        <p class="buttons">
+            <button id="primary" {class} type="button" {onclick}>{ words }</button>
+            if **hints < props.goal.hints.len() {
+                <button class="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
+            }
+            if !attempt.is_playing {
+                <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
+                    { t!("Let time pass") }
+                </button>
+                if attempt.has_begun && !has_failed { { begin_again(props) } }
+                <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
+                    { t!("Give up") }
+                </button>
+            }
+        </p>
+    }
+}
+
+fn begin_again(props: &Props) -> Html {
+    let on_click = props.on_do.reform(|_: MouseEvent| RequestKind::BackToLesson);
+    html! { <button class="again" type="button" onclick={on_click}>{ t!("Begin again") }</button> }
+}
+
+/// Renders the goal's result and the button that plays a solution.
+fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
+    let goal = &props.goal;
+    let stars = spent.map(|spent| goal.stars(spent));
+    let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
+    let go_on = match props.has_result_text && spent.is_some() {
+        true => RequestKind::ContinueWithResult,
+        false => RequestKind::Continue,
+    };
+    let steps = goal.moves.iter().map(|written| step_row(&written.what.to_string()));
+    html! {
+        <div class="verdict" role="status">
+            if let (Some(spent), Some(stars)) = (spent, stars) {
+                <p>
+                    { stars::row(stars as u8) }
+                    { achievement(spent, is_retrying) }
+                    if stars < 3 { { gap() }{ par(goal) } }
+                </p>
+            } else {
+                <p>{ t!("This is a solution:") }</p>
+                { for steps }
+            }
+            if props.attempt.is_some() {
+                <p class="buttons">
+                    <button id="primary" class="primary continue" type="button"
+                        onclick={ask(go_on)}>{ t!("Continue") }</button>
+                    <button class="watch" type="button"
+                        onclick={ask(RequestKind::WhatIf { option: 0 })}>
+                        { t!("Watch a solution") }
+                    </button>
+                    if stars != Some(3) { { begin_again(props) } }
+                </p>
+            }
+        </div>
+    }
+}
+
+/// Renders the sentence that says in how many steps the goal was reached.
+fn achievement(spent: u32, is_retrying: bool) -> Html {
+    let reached = if is_retrying { t!("Best so far: reached") } else { t!("Goal reached") };
+    let sentence =
+        plural!(spent, "{reached} in {count} step.", "{reached} in {count} steps.", reached);
+    locale::render_markup(&sentence, &[("reached", html! { <strong>{ " " }{ reached }</strong> })])
+}

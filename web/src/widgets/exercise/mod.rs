@@ -1,0 +1,6 @@
+//! The cards of exercises: goals, predictions and quizzes.
+
+mod checklist;
+pub mod goal;
+pub mod prediction;
+pub mod quiz;

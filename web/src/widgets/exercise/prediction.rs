@@ -1,0 +1,334 @@
+//! A `predict` block: the learner commits to an answer, and the run decides.
+//!
+//! Nothing is marked right beforehand. After a wrong answer the page offers the run in which it
+//! would have been right, or the rule that forbids it.
+
+use hashslot_lesson::CounterRun;
+use hashslot_lesson::format::{Choice, ExpectedLine, Predict};
+use yew::prelude::*;
+
+use crate::browser::locale::{gap, markup, t};
+use crate::lab::{RequestKind, RunnerRequest};
+use crate::widgets::console::step::step_row;
+use crate::widgets::console::transcript::output;
+use crate::widgets::prose::{inline_md, prose};
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub index: usize,
+    pub predict: Predict,
+    /// The result; `None` until the learner has answered.
+    pub verdict: Option<RunnerRequest>,
+    /// Whether this is the lesson's current block.
+    pub is_current: bool,
+    /// The option that was chosen by a click on a node.
+    pub picked: Option<usize>,
+    /// Whether a click on a node chooses an option.
+    pub has_node_options: bool,
+    /// Whether the answer stays hidden until the presenter reveals it.
+    pub is_covered: bool,
+    pub on_do: Callback<RequestKind>,
+}
+
+#[component]
+pub fn Prediction(props: &Props) -> Html {
+    let chosen = use_state(|| None::<usize>);
+    let setter = chosen.setter();
+    use_effect_with(props.picked, move |picked| {
+        picked.iter().for_each(|&option| setter.set(Some(option)))
+    });
+    let on_type = {
+        let (predict, setter) = (props.predict.clone(), chosen.setter());
+        move |event: InputEvent| {
+            let field = event.target_dyn_into::<web_sys::HtmlInputElement>();
+            setter.set(field.and_then(|field| option_typed(&predict, &field.value())));
+        }
+    };
+    let has_verdict = props.verdict.is_some();
+    // A block that is mounted with a verdict has been revealed before.
+    let uncovered = use_state(|| has_verdict);
+    // Only the current block hides its answer.
+    let is_hidden = props.is_covered && has_verdict && props.is_current && !*uncovered;
+    // The presenter revealed the answer without choosing an option.
+    let is_neutral = props.is_covered && chosen.is_none();
+    let on_commit = {
+        let (chosen, on_do) = (chosen.clone(), props.on_do.clone());
+        Callback::from(move |event: SubmitEvent| {
+            event.prevent_default();
+            if let (Some(option), false) = (*chosen, has_verdict) {
+                on_do.emit(RequestKind::Choose { option });
+            }
+        })
+    };
+    let on_uncover = {
+        let uncovered = uncovered.clone();
+        move |_: MouseEvent| uncovered.set(true)
+    };
+    let on_answer = {
+        let (uncovered, on_do) = (uncovered.clone(), props.on_do.clone());
+        move |_: MouseEvent| {
+            uncovered.set(true);
+            on_do.emit(RequestKind::Choose { option: 0 });
+        }
+    };
+    let committed = match &props.verdict {
+        Some(RunnerRequest::Verdict { chosen, .. }) if !is_neutral => Some(*chosen),
+        _ => None,
+    };
+    // A student who follows a class may have passed the question unanswered.
+    let committed = committed.filter(|&chosen| chosen < props.predict.options.len());
+    let right = match &props.verdict {
+        Some(RunnerRequest::Verdict { right, .. }) => *right,
+        _ => None,
+    };
+    let option = |index: usize| {
+        let setter = chosen.setter();
+        let is_chosen = committed.or(*chosen) == Some(index);
+        let is_judged = has_verdict && !is_hidden;
+        let class = classes!(
+            "option",
+            (is_judged && right == Some(index)).then_some("right"),
+            (is_judged && committed == Some(index) && right != Some(index)).then_some("wrong"),
+        );
+        // The first one takes the focus: the arrow keys choose, Enter commits.
+        let is_first = index == 0 && props.is_current && chosen.is_none() && !has_verdict;
+        let text = option_text(&props.predict, index, props.verdict.as_ref().filter(|_| is_judged));
+        let id = (is_first && !props.is_covered).then_some("primary");
+        html! {
+            <label {class}>
+                <input {id} type="radio" name={format!("predict-{}", props.index)}
+                    value={index.to_string()} checked={is_chosen}
+                    disabled={has_verdict || !props.is_current}
+                    onchange={move |_: Event| setter.set(Some(index))} />
+                <code>
+                    { text }
+                </code>
+                if is_judged { { sign(committed, right, index) } }
+            </label>
+        }
+    };
+    html! {
+        <form class="card predict" onsubmit={on_commit}>
+            <fieldset>
+                <legend>
+                    <span class="kind">{ t!("Predict") }</span>
+                    { inline_md(&props.predict.ask) }
+                </legend>
+                <code class="prompt question">{ props.predict.step.to_string() }</code>
+                { for (0..props.predict.options.len()).map(option) }
+            </fieldset>
+            if props.is_current && !has_verdict && !props.is_covered {
+                <details class="typed">
+                    <summary>
+                        if props.has_node_options {
+                            { t!("Or click a node, or type the reply") }
+                        } else {
+                            { t!("Or type the reply") }
+                        }
+                    </summary>
+                    <input type="text" aria-label={t!("The reply that you expect")}
+                        oninput={on_type} autocapitalize="off" autocomplete="off"
+                        spellcheck="false" />
+                </details>
+            }
+            if props.is_current && !has_verdict && is_neutral {
+                { show_answer(Callback::from(on_answer)) }
+            } else if props.is_current && !has_verdict {
+                <button id={chosen.is_some().then_some("primary")} class="primary commit"
+                    type="submit" aria-disabled={chosen.is_none().to_string()}>
+                    { t!("Check") }
+                </button>
+            }
+            if is_hidden {
+                { show_answer(Callback::from(on_uncover)) }
+            } else if let Some(RunnerRequest::Verdict { .. }) = &props.verdict {
+                { verdict(props, committed) }
+            }
+        </form>
+    }
+}
+
+/// The option that matches a typed reply: the one with exactly these words, or else the only one
+/// that contains all of them. Letter case, quotes and prefixes such as `(error)` are ignored.
+fn option_typed(predict: &Predict, typed: &str) -> Option<usize> {
+    fn words(text: &str) -> Vec<String> {
+        let words = text
+            .split(|letter: char| !letter.is_alphanumeric() && letter != '-')
+            .map(str::to_lowercase);
+        words.filter(|word| !["", "error", "integer"].contains(&word.as_str())).collect()
+    }
+    let typed = Some(words(typed)).filter(|typed| !typed.is_empty())?;
+    only(predict, |reply| words(reply) == typed)
+        .or_else(|| only(predict, |reply| typed.iter().all(|word| words(reply).contains(word))))
+}
+
+fn only(predict: &Predict, fits: impl Fn(&str) -> bool) -> Option<usize> {
+    let mut found =
+        (0..predict.options.len()).filter(|&index| fits(&predict.shown(index).join("\n")));
+    found.next().filter(|_| found.next().is_none())
+}
+
+/// Renders the "Show the answer" button of presenter mode, since a clicker cannot choose an option.
+pub fn show_answer(on_click: Callback<MouseEvent>) -> Html {
+    html! {
+        <button id="primary" class="primary uncover" type="button" onclick={on_click}>
+            { t!("Show the answer") }
+        </button>
+    }
+}
+
+/// Renders the text label of a correct or chosen option, so that colour is not the only cue.
+fn sign(committed: Option<usize>, right: Option<usize>, index: usize) -> Html {
+    let label = match committed {
+        _ if right == Some(index) => "\u{2713} Redis".to_owned(),
+        Some(chosen) if chosen == index => t!("Your answer"),
+        _ => return Html::default(),
+    };
+    html! { <span class="sign">{ label }</span> }
+}
+
+/// Renders the verdict, and the reason against a wrong answer.
+fn verdict(props: &Props, committed: Option<usize>) -> Html {
+    let Some(RunnerRequest::Verdict { chosen, right, got, counter, .. }) = &props.verdict else {
+        return Html::default();
+    };
+    let choice = props.predict.options.get(*chosen);
+    let is_wrong = committed.is_some() && *right != committed;
+    let can_ask =
+        is_wrong && choice.is_some_and(|choice| !choice.counters.is_empty()) && counter.is_none();
+    let never = choice.and_then(|choice| choice.never.as_ref()).filter(|_| is_wrong);
+    let on_what_if = {
+        let option = *chosen;
+        props.on_do.reform(move |_: MouseEvent| RequestKind::WhatIf { option })
+    };
+    let on_continue = props.on_do.reform(|_: MouseEvent| RequestKind::Continue);
+    html! {
+        <div class="verdict" role="status">
+            <p>
+                if committed.is_some() {
+                    <strong>
+                        { if is_wrong { t!(context "wrong answer": "No.") } else { t!("Right.") } }
+                        { gap() }
+                    </strong>
+                }
+                { lead(*right, committed) }
+            </p>
+            { rest_of_reply(&props.predict, *right, got) }
+            if let Some(never) = never {
+                <div class="never">{ why_not(&props.predict.shown(*chosen)) }{ prose(never) }</div>
+            }
+            if let (Some(choice), Some(run)) = (committed.and(choice), counter) {
+                { counter_run(choice, run, None) }
+            }
+            if props.is_current {
+                <p class="buttons">
+                    if can_ask {
+                        <button id="primary" class="primary what-if" type="button"
+                            onclick={on_what_if}>
+                            { t!("What would make my answer right?") }
+                        </button>
+                    }
+                    <button id={(!can_ask).then_some("primary")} type="button" onclick={on_continue}
+                        class={classes!("continue", (!can_ask).then_some("primary"))}>
+                        { t!("Continue") }
+                    </button>
+                </p>
+            }
+        </div>
+    }
+}
+
+/// The sentence that leads to the reply.
+pub fn lead(right: Option<usize>, committed: Option<usize>) -> String {
+    match right {
+        None => t!("Redis answered:"),
+        Some(_) if right == committed => t!("Redis gave this reply."),
+        Some(_) => t!("Redis gave the reply with the \u{2713}."),
+    }
+}
+
+/// Whether the right option can show the reply in its own place, line for line.
+fn is_whole_reply(choice: &Choice, got: &[String]) -> bool {
+    choice.output.len() == got.len()
+}
+
+/// The text of an option. After the verdict, the right one has the real values for its wildcards.
+pub fn option_text(predict: &Predict, option: usize, verdict: Option<&RunnerRequest>) -> String {
+    match verdict {
+        Some(RunnerRequest::Verdict { right, got, .. }) if *right == Some(option) => {
+            let choice = &predict.options[option];
+            if is_whole_reply(choice, got) { got.join("\n") } else { text_of(&choice.output) }
+        }
+        _ => predict.shown(option).join("\n"),
+    }
+}
+
+/// Renders the reply, unless the right option shows all of it.
+pub fn rest_of_reply(predict: &Predict, right: Option<usize>, got: &[String]) -> Html {
+    match right.and_then(|option| predict.options.get(option)) {
+        Some(choice) if is_whole_reply(choice, got) => Html::default(),
+        Some(_) => html! { <><p class="dim">{ t!("The whole reply:") }</p>{ output(got) }</> },
+        None => output(got),
+    }
+}
+
+/// Renders the question that a reason against an option answers, so that the reason is not taken
+/// for a statement about the real reply.
+fn why_not(option: &[String]) -> Html {
+    const QUOTED_MAX: usize = 40;
+    let question = match option {
+        [line] if line.len() <= QUOTED_MAX => {
+            markup!("Why not {reply}?", reply = html! { <code>{ line }</code> })
+        }
+        _ => t!("Why not your answer?").into(),
+    };
+    html! { <p class="why-not">{ question }</p> }
+}
+
+/// Renders the counterfactual run, forked at the same time, in which the answer would have been
+/// right. `letter` names the option in a class; `None` stands for the learner's own answer.
+pub fn counter_run(choice: &Choice, run: &CounterRun, letter: Option<&str>) -> Html {
+    let steps = choice.counters.iter().map(|counter| step_row(&counter.step.to_string()));
+    let is_repeat = run.came_true && is_whole_reply(choice, &run.got);
+    let outcome = match letter {
+        _ if !run.came_true => t!("Even then it prints:"),
+        Some(letter) if is_repeat => t!("Then {letter} is right.", letter),
+        Some(letter) => t!("Then {letter} is right:", letter),
+        None if is_repeat => t!("Then your answer is right."),
+        None => t!("Then your answer is right:"),
+    };
+    html! {
+        <div class="counter">
+            <p>{ t!("From the same moment, in a separate run, after these steps:") }</p>
+            { for steps }
+            <p>{ outcome }</p>
+            if !is_repeat { { output(&run.got) } }
+        </div>
+    }
+}
+
+fn text_of(lines: &[ExpectedLine]) -> String {
+    lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_lesson::format::Block;
+    use hashslot_lesson::format::Lesson;
+
+    use super::*;
+
+    #[test]
+    fn a_typed_reply_chooses_the_only_option_that_fits() {
+        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
+            misconception: M\ncluster: { masters: 3 }\n---\n\n```predict\nask: What?\n7000> GET a\n\
+            ( ) \"alice\"\n    never: No.\n( ) (nil)\n    never: No.\n\
+            ( ) (error) MOVED 1 127.0.0.1:7001\n    never: No.\n\
+            ( ) (error) MOVED 1 127.0.0.1:7002\n```\n";
+        let lesson = Lesson::parse("t.md", source).unwrap();
+        let Block::Predict(predict) = &lesson.blocks[0] else { panic!("{lesson:?}") };
+        let typed = ["Alice", "nil", "moved 7002", "moved", "bob", ""]
+            .map(|reply| option_typed(predict, reply));
+        assert_eq!(typed, [Some(0), Some(1), Some(3), None, None, None]);
+    }
+}

@@ -1,0 +1,342 @@
+//! The stage in the page: its state, menus, tools and gestures, and the canvas with moving dots.
+//!
+//! The crate `hashslot_stage` lays out and draws the picture; `markup` turns it into Yew nodes.
+
+mod canvas;
+mod fonts;
+mod gesture_items;
+mod incident_items;
+mod markup;
+mod measure;
+mod menu;
+mod menu_items;
+mod menus;
+mod mesh;
+mod node_drag;
+mod node_facts;
+mod offers;
+mod placement;
+mod redirects;
+mod repairs;
+mod role_items;
+mod slot_borders;
+mod slot_drag;
+mod slot_selection;
+mod sprites;
+mod survival;
+#[cfg(test)]
+mod tests;
+mod toolbar;
+mod tools;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use gloo::utils::window;
+use hashslot_base::{Layer, Layers, Slot};
+use hashslot_lesson::format::{Block, LookTarget, Predict};
+pub use hashslot_stage::duration;
+use hashslot_stage::{
+    Cover, Layout, LayoutPlan, Picture, RealNode, Snapshot, Sources, StageSetup, visible_messages,
+};
+use hashslot_view::scene;
+use web_sys::KeyboardEvent;
+use yew::prelude::*;
+
+use crate::browser::locale::{self, t};
+use crate::lab::client::use_lab_client;
+use crate::lab::model::{Activity, Aliases, Pace, Playback};
+use crate::lab::polling::live_status;
+use crate::lab::{Lesson, Redirected, ViewState, moves};
+use crate::widgets::dock::moment;
+use crate::widgets::status_line::caption;
+use canvas::{Animator, Canvas};
+pub use fonts::BrowserFonts;
+pub use markup::{Handlers, Hit};
+pub use measure::{focus, use_size};
+pub use menu_items::MenuKind;
+pub use menus::OpenMenu;
+use menus::focus_node;
+use mesh::MeshStage;
+use node_drag::use_node_drag;
+use offers::Offers;
+use placement::PlacementPanel;
+use slot_drag::SlotDrag;
+use survival::{SurvivalPanel, use_survival};
+use toolbar::Toolbar;
+pub use toolbar::layer_button;
+use tools::Tools;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub shown: Option<Rc<ViewState>>,
+    pub lesson: Option<Arc<Lesson>>,
+    pub motion: Playback,
+    pub pace: Pace,
+    /// The layers that the learner chose; `None` for those of the lesson.
+    pub layers: Option<Layers>,
+    /// The block index of the unanswered prediction, if any.
+    pub question: Option<usize>,
+    /// The targets to highlight.
+    pub ringed: Rc<Vec<LookTarget>>,
+    /// The latest redirects of real clients, oldest first.
+    pub redirects: Rc<Vec<Redirected>>,
+    pub aliases: Aliases,
+}
+
+#[component]
+pub fn StagePanel(props: &Props) -> Html {
+    let client = use_lab_client();
+    let root = use_node_ref();
+    let size = use_size(&root);
+    let open = use_state_eq(|| None::<MenuKind>);
+    let chosen = use_state_eq(|| None::<u16>);
+    let is_splitting = use_state_eq(|| false);
+    let sky = use_memo((), |()| Animator::default());
+    let identity = props.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
+    let level_state = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
+    let is_challenge = level_state.is_some_and(|level| level.challenge.is_some());
+    let setup = use_memo((identity, is_challenge), |_| {
+        props.lesson.as_ref().map(|lesson| StageSetup::of(lesson, is_challenge))
+    });
+    let setup = (*setup).as_ref();
+    let (initial, needs) = setup.map(|setup| (setup.layers, setup.needs)).unwrap_or_default();
+    let layers = props.layers.unwrap_or(initial);
+    let found = props.shown.as_ref().zip(props.lesson.as_ref());
+    let has_machines = layers.has(Layer::Machines);
+    let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_level()) {
+        Some((shown, lesson)) => !is_challenge && survival::is_asked_for(lesson, shown),
+        None => has_machines,
+    };
+    let is_judged = has_verdict && props.question.is_none();
+    let is_due =
+        |shown: &&ViewState| is_judged && (!Activity::of(shown).is_level() || shown.is_caught_up);
+    let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
+    // The last slot that the learner has selected. An action or another level ends the selection.
+    let selected = use_state_eq(|| None::<Slot>);
+    let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
+    let file = props.lesson.as_ref().map(|lesson| lesson.file.clone());
+    use_effect_with((file, actions, selected.setter()), |(.., selected)| selected.set(None));
+    let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, *selected));
+    let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
+        LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
+            .with_survival_panel(has_verdict || has_machines && !is_challenge)
+    });
+    let layout = use_memo(plan.zip(size), |inputs| {
+        inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))
+    });
+    let question =
+        found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
+    let on_node = use_callback(offers.clone(), {
+        let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
+        move |hit: Hit, offers| {
+            let (Hit::Card(port) | Hit::Invitation(port)) = hit;
+            chosen.set(Some(port));
+            match (hit, offers.as_ref().and_then(|offers| offers.only_move(port))) {
+                (Hit::Invitation(_), Some(play)) => moves::play_in_level(&client, play),
+                _ => open.set(Some(MenuKind::Node(port))),
+            }
+        }
+    });
+    let can_place = |shown: &Rc<ViewState>| match &offers {
+        Some(offers) => offers.can_place,
+        None => has_machines && Activity::of(shown).is_sandbox(),
+    };
+    let node_drag =
+        use_node_drag(&root, props.shown.clone().filter(can_place).zip((*layout).clone()));
+    let on_split = use_callback((), {
+        let is_splitting = is_splitting.setter();
+        move |(), ()| is_splitting.set(true)
+    });
+    let flowing = use_mut_ref(Vec::new);
+    let painted = use_mut_ref(|| (None::<Rc<ViewState>>, Playback::Paused));
+
+    let Some(((shown, lesson), layout)) = found.zip((*layout).as_ref()) else {
+        return html! { <section class="stage" aria-label={t!("Stage")} ref={root} /> };
+    };
+    let on_select = Callback::from(move |slot| selected.set(Some(slot)));
+    let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
+    let snapshot = snapshot(shown);
+    let cover = question.map(|predict| Cover::of(predict, &snapshot));
+    let level = offers.as_ref().map(Offers::overlay);
+    let speaker = shown.now.as_ref().and_then(|entry| entry.actor.port()).map(|port| port.number());
+    let staging = (&lesson.front.staging, layers);
+    let caption = caption(shown);
+    let sources = Sources {
+        caption: caption.as_deref(),
+        messages: &arrows(props, shown, layers),
+        cover: cover.as_ref(),
+        highlights: &props.ringed,
+        has_caches: needs.has_caches,
+        alarmed: &survival::alarmed(survival.as_deref()),
+        real_nodes: &real_nodes(&props.aliases, shown),
+        level: level.as_ref(),
+        connections: shown.live.map(|live| live.served.clients),
+        chosen: chosen.or(speaker),
+        ..Sources::new(&snapshot, staging, layout, locale::current(), &BrowserFonts)
+    };
+    let picture = Picture::of(&sources);
+    let (before, motion) = painted.replace((Some(shown.clone()), props.motion));
+    if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
+        start_sprites(&sky, shown, &picture, motion, props.pace);
+    }
+    if *flowing.borrow() != picture.lanes() {
+        flowing.replace(picture.lanes().to_vec());
+        start_customers(&sky, shown, &picture);
+    }
+
+    let drawing = picture.draw(&sources);
+    let handlers = Handlers { on_node: Some(on_node.clone()), ..Handlers::default() };
+    // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
+    let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
+    let can_mesh = offers.is_none() && mesh::is_possible(shown);
+    // A partition is drawn as a line between the columns.
+    let is_mesh = can_mesh && layers.has(Layer::Mesh) && !*is_splitting;
+    let offers_mesh = can_mesh && (initial.has(Layer::Mesh) || Activity::of(shown).is_sandbox());
+    let can_move_slots = offers.as_ref().is_some_and(|offers| offers.can_move_slots)
+        || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty();
+    let placing = node_drag.on_down.is_some().then_some("placing");
+    html! {
+        <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
+            aria-label={t!("Stage")} ref={root}>
+            if is_mesh {
+                <MeshStage moment={moment(shown)} size={layout.size} {on_node} />
+            } else {
+                <Canvas sky={(*sky).clone()} size={layout.size} />
+                <svg id="stage" class={classes!(drawing.class, placing)}
+                    onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
+                    onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
+                    viewBox={drawing.view_box} role="group" aria-label={drawing.description}
+                    onkeydown={on_arrow_key(layout)}>
+                    { handlers.html(drawing.content) }
+                </svg>
+            }
+            if can_move_slots && !is_mesh {
+                <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
+                    {on_select} />
+            }
+            { node_drag.feedback }
+            if has_verdict {
+                <SurvivalPanel answer={survival} is_covered={!is_judged}
+                    is_placed={layout.has_zones} is_brief={offers.is_some()} />
+            }
+            if offers.is_none() {
+                <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
+                    ports={Rc::new(shown.ports.clone())} {on_split} {offers_mesh}>
+                    { for repairs(layout.is_narrow()) }
+                </Toolbar>
+                <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
+                    seen_by={shown.stage.seen_by}>
+                    { for repairs(!layout.is_narrow()) }
+                </Tools>
+            }
+            if layers.has(Layer::Placement) {
+                <PlacementPanel shown={shown.clone()} lesson={lesson.clone()} />
+            }
+            if let Some(which) = *open {
+                <OpenMenu {which} shown={shown.clone()} offers={offers.clone()}
+                    is_cluster={!lesson.front.cluster.is_standalone}
+                    option={question.and_then(|_| shown.lesson.option_naming(which.node()))}
+                    on_open={Callback::from(move |which| open.set(which))} />
+            }
+        </section>
+    }
+}
+
+/// The part of a view state that the picture shows.
+pub fn snapshot(shown: &ViewState) -> Snapshot<'_> {
+    Snapshot {
+        stage: &shown.stage,
+        scene: &shown.scene,
+        first_port: shown.ports.first().copied().unwrap_or_default(),
+        cli_at: shown.cli_at,
+        is_sandbox: Activity::of(shown).is_sandbox(),
+        key_slots: shown.level.as_ref().map_or(&[], |level| &level.key_slots),
+    }
+}
+
+/// The messages that are drawn as arrows.
+fn arrows(props: &Props, shown: &ViewState, layers: Layers) -> Vec<scene::Message> {
+    // The commands of a running reshard change too fast to be read; a pause shows them.
+    let is_resharding = Activity::of(shown).is_sandbox()
+        && props.motion != Playback::Paused
+        && shown.redis_cli.work.is_some_and(|work| work.planned > 0);
+    if is_resharding {
+        return Vec::new();
+    }
+    let mut messages = visible_messages(&shown.scene, layers);
+    if layers.has(Layer::Clients) {
+        redirects::add_recent(&mut messages, shown, &props.redirects);
+    }
+    messages
+}
+
+/// The real nodes of which the shown ones are copies.
+fn real_nodes<'a>(aliases: &'a Aliases, shown: &ViewState) -> Vec<RealNode<'a>> {
+    let real = |port: u16| {
+        let node = aliases.node(port)?;
+        let address = node.address.as_deref().filter(|address| *address != node.name);
+        Some(RealNode { port, id: &node.id, address })
+    };
+    shown.stage.nodes.iter().filter_map(|node| real(node.port)).collect()
+}
+
+fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {
+    match lesson.blocks.get(block)? {
+        Block::Predict(predict) => Some(predict),
+        _ => None,
+    }
+}
+
+/// Starts the sprites for a newly shown state during playback; clears them if paused or if the user
+/// prefers reduced motion.
+fn start_sprites(
+    sky: &Animator,
+    shown: &ViewState,
+    picture: &Picture,
+    motion: Playback,
+    pace: Pace,
+) {
+    let is_live = live_status(shown).is_some();
+    if motion == Playback::Paused && !is_live
+        || Activity::of(shown).is_level()
+        || prefers_reduced_motion()
+    {
+        return sky.clear_messages();
+    }
+    let is_steady = is_live || Activity::of(shown).is_sandbox() || matches!(pace, Pace::Steady(_));
+    let length_ms = if is_steady { 100.0 } else { 300.0 };
+    sky.add_messages(sprites::messages(shown, picture, Animator::now_ms(), length_ms));
+}
+
+/// Sets the shop's latest requests in motion, unless the user prefers reduced motion.
+fn start_customers(sky: &Animator, shown: &ViewState, picture: &Picture) {
+    let lanes = if prefers_reduced_motion() { &[] } else { picture.lanes() };
+    let window = shown.scene.shop.as_ref().map(|shop| shop.window).unwrap_or_default();
+    sky.set_customers(lanes, window, shown.passed.is_some_and(|passed| passed <= window));
+}
+
+fn prefers_reduced_motion() -> bool {
+    let query = window().match_media("(prefers-reduced-motion: reduce)").ok().flatten();
+    query.is_some_and(|query| query.matches())
+}
+
+/// The key handler that moves the focus to the nearest node in an arrow key's direction.
+pub fn on_arrow_key(layout: &Rc<Layout>) -> Callback<KeyboardEvent> {
+    let layout = layout.clone();
+    Callback::from(move |event: KeyboardEvent| {
+        let (x, y) = match event.key().as_str() {
+            "ArrowLeft" => (-1.0, 0.0),
+            "ArrowRight" => (1.0, 0.0),
+            "ArrowUp" => (0.0, -1.0),
+            "ArrowDown" => (0.0, 1.0),
+            _ => return,
+        };
+        let target = event.target_dyn_into::<web_sys::Element>();
+        let port = target.and_then(|card| card.get_attribute("data-port")?.parse().ok());
+        let Some(next) = port.and_then(|port| layout.neighbour(port, x, y)) else { return };
+        event.prevent_default();
+        event.stop_propagation();
+        focus_node(next);
+    })
+}

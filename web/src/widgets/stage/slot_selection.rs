@@ -1,0 +1,40 @@
+//! The slots that a drag would move. redis-cli moves the lowest slots of a master, so a selection
+//! reaches from the master's first slot to a chosen one.
+
+use hashslot_base::{SLOT_COUNT, Slot, SlotRange};
+use hashslot_view::owner_in;
+
+use crate::lab::ViewState;
+use crate::lab::nodes::{Nodes, slot_count};
+
+/// The lowest slots of a master.
+pub struct Selection {
+    pub source: u16,
+    pub ranges: Vec<SlotRange>,
+}
+
+impl Selection {
+    /// The slots of the owner of `last`, up to that one.
+    pub fn up_to(shown: &ViewState, last: Slot) -> Option<Selection> {
+        let source = Nodes(shown).find(owner_in(&shown.stage.ring, last)?)?;
+        let ranges = source.slots.iter().filter(|range| range.first <= last);
+        let ranges = ranges.map(|range| SlotRange { last: range.last.min(last), ..*range });
+        Some(Selection { source: source.port, ranges: ranges.collect() })
+    }
+
+    /// The last slot of an even share, taken from the master with the most keys, and of at most
+    /// half of its slots.
+    pub fn suggestion(shown: &ViewState) -> Option<Slot> {
+        let nodes = Nodes(shown);
+        let owners = nodes.owners().into_iter().filter_map(|port| nodes.find(port));
+        let source = owners.max_by_key(|node| node.keys)?;
+        let share = u32::from(SLOT_COUNT) / nodes.masters().len().max(1) as u32;
+        let count = share.min(slot_count(&source.slots) / 2).max(1);
+        let mut slots = source.slots.iter().flat_map(|run| run.first.number()..=run.last.number());
+        Slot::new(slots.nth(count as usize - 1)?.into())
+    }
+
+    pub fn contains(&self, slot: Slot) -> bool {
+        self.ranges.iter().any(|range| (range.first..=range.last).contains(&slot))
+    }
+}

@@ -1,0 +1,52 @@
+//! The stars of the levels: their signs, and the user's best of each level.
+
+use yew::prelude::*;
+
+use crate::browser::locale::t;
+use crate::browser::storage;
+use crate::lab::course::Entry;
+
+/// The stars of a level.
+pub const STARS: u8 = 3;
+
+pub fn sign(is_earned: bool) -> &'static str {
+    if is_earned { "\u{2605}" } else { "\u{2606}" }
+}
+
+/// Renders three stars, of which `count` are filled.
+pub fn row(count: u8) -> Html {
+    let star = |at| html! { <i class={(at < count).then_some("earned")}>{ sign(at < count) }</i> };
+    html! {
+        <span class="star-row" role="img" aria-label={label(&[count])}>
+            { for (0..STARS).map(star) }
+        </span>
+    }
+}
+
+/// Renders the sum of the stars of all levels.
+pub fn total(levels: &[u8]) -> Html {
+    html! {
+        <span class="star-total" role="img" aria-label={label(levels)}>
+            <i>{ sign(true) }</i>{ sum(levels) }
+        </span>
+    }
+}
+
+/// The sum of the stars of these levels, in words.
+pub fn label(levels: &[u8]) -> String {
+    t!("{stars} of {total} stars", stars = sum(levels), total = levels.len() * usize::from(STARS))
+}
+
+fn sum(levels: &[u8]) -> usize {
+    levels.iter().copied().map(usize::from).sum()
+}
+
+/// The best stars of each level. Those `earned` in the `open` one may not be stored yet.
+pub fn of_levels<'a>(
+    levels: impl Iterator<Item = &'a Entry>,
+    open: &str,
+    earned: Option<u8>,
+) -> Vec<u8> {
+    let now = |level: &Entry| earned.filter(|_| level.key == open).unwrap_or(0);
+    levels.map(|level| storage::stars(&level.key).max(now(level)).min(STARS)).collect()
+}

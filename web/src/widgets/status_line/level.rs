@@ -1,0 +1,102 @@
+//! The words around the stage of a level: what has happened, and the commands of the last action.
+//! They use no term that the levels do not teach.
+
+use hashslot_base::SLOT_COUNT;
+use hashslot_lab::level::{LevelState, Ran};
+use hashslot_lesson::format::{Gesture, Move};
+use hashslot_message::Arg;
+use hashslot_view::owner_in;
+use yew::prelude::*;
+
+use super::explain_redirect;
+use crate::browser::locale::{markup, render, t, tn};
+use crate::lab::ViewState;
+use crate::widgets::console::step::step_line;
+
+/// Renders the line under the stage. The caption is in it for screen readers.
+pub fn says(shown: &ViewState, level: &LevelState) -> Html {
+    let step = |ran: &Ran| match &ran.real_command {
+        Some(command) => html! { <code>{ command }</code> },
+        None => step_line(&ran.step),
+    };
+    let steps: Html = match &level.broadcast {
+        Some(line) => step_line(line),
+        None => level.ran.iter().map(step).collect(),
+    };
+    let has_borders = level.offers.iter().any(
+        |offer| matches!(&offer.what, Move::Gesture(play) if play.gesture == Gesture::MoveSlots),
+    );
+    let is_moving = level.moved_keys.is_some() && !shown.is_caught_up && !level.is_day;
+    let is_over = level.challenge.as_ref().is_some_and(|state| state.result.is_some());
+    html! {
+        <>
+            <span class="outcome unseen">{ caption(shown) }</span>
+            <span class="ran">
+                if is_over && shown.scene.shop.is_some() {
+                    { t!("Click the chart to see any moment of the day.") }
+                } else if is_moving {
+                    <strong>
+                        { t!("Slots are moving. Wait or skip ahead before your next move.") }
+                    </strong>
+                } else if level.ran.iter().any(|ran| ran.real_command.is_some()) {
+                    { markup!("In real life: {steps}", steps = steps) }
+                } else if !level.ran.is_empty() {
+                    { markup!("You ran {steps}", steps = steps) }
+                } else if level.challenge.is_some() && has_borders {
+                    { t!("Drag a border on the bar to move slots.") }
+                } else if level.challenge.is_some() {
+                    { t!("Take your time. Thinking costs nothing.") }
+                }
+            </span>
+        </>
+    }
+}
+
+/// The sentence about the displayed instant of a level.
+pub fn caption(shown: &ViewState) -> Option<String> {
+    let level = shown.level.as_ref()?;
+    let event = level.caption.as_ref().map(render);
+    let reply = level.ran.iter().rev().find_map(|ran| ran.reply.as_ref());
+    let reply = reply.filter(|reply| *reply != "OK" || event.is_none());
+    match (shown.is_caught_up, level.moved_keys) {
+        (false, Some(_)) => Some(t!("The slots are moving, each with its keys.")),
+        (true, Some(count)) => Some(tn!(
+            count,
+            "The slots have moved, and took {count} key along.",
+            "The slots have moved, and took {count} keys along."
+        )),
+        (false, None) => event,
+        (true, None) => (shown.scene.messages.last().and_then(explain_redirect))
+            .map(|redirect| render(&redirect))
+            .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
+            .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))
+            .or(event),
+    }
+}
+
+/// Explains the slot of a key whose name the learner has typed, and names its server. In a
+/// challenge, that is for the learner to find.
+fn hashing(shown: &ViewState) -> Option<String> {
+    let [key] = &shown.scene.focus[..] else { return None };
+    let owner = owner_in(&shown.stage.ring, key.slot).filter(|_| key.is_asked)?;
+    let (text, hash) = (key.tag.as_ref().unwrap_or(&key.name), u32::from(key.crc));
+    let (slot, owner) = (key.slot, Arg::Node(owner));
+    Some(match key.crc == slot.number() {
+        true => t!(
+            "The hash of \u{201c}{text}\u{201d} is {hash}. That is slot {slot}, on {owner}.",
+            text,
+            hash,
+            slot,
+            owner
+        ),
+        false => t!(
+            "The hash of \u{201c}{text}\u{201d} is {hash}. Divide by {slots}: the remainder is \
+             slot {slot}, on {owner}.",
+            text,
+            hash,
+            slots = u32::from(SLOT_COUNT),
+            slot,
+            owner
+        ),
+    })
+}

@@ -1,0 +1,152 @@
+//! The status line: the shown event in one sentence, as an ARIA live region, and the "Why?" button.
+
+mod level;
+mod transport;
+
+use std::rc::Rc;
+
+use hashslot_message::{Arg, Message, message};
+use hashslot_sim::client::Redirect;
+use hashslot_view::scene::{self, MessageKind, Party, RedirectReply};
+use hashslot_view::{EventCategory, EventDescription};
+use yew::prelude::*;
+
+use crate::browser::locale::{render, t};
+use crate::lab::client::use_lab_client;
+use crate::lab::model::{Action, Activity, Aliases, Playback, open_incident};
+use crate::lab::{RequestKind, ViewState};
+use crate::widgets::console::step::own_step;
+use crate::widgets::stage::duration;
+pub use level::caption;
+use transport::Transport;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub shown: Option<Rc<ViewState>>,
+    /// An error message; shown instead of the event.
+    pub trouble: Option<AttrValue>,
+    /// A one-off message; shown instead of the event.
+    pub note: Option<AttrValue>,
+    /// Whether a request has been pending for a noticeable time.
+    pub is_busy: bool,
+    /// The progress message while a cluster is forming.
+    pub forming: Option<AttrValue>,
+    pub aliases: Aliases,
+    pub motion: Playback,
+}
+
+#[component]
+pub fn StatusLine(props: &Props) -> Html {
+    let client = use_lab_client();
+    let entry = props.shown.as_deref().and_then(sentence);
+    let level = props.shown.as_deref().and_then(|shown| match Activity::of(shown) {
+        Activity::Level(level) => Some((shown, level)),
+        Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => None,
+    });
+    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, entry) {
+        // In a level, red is for the trouble of the cluster only.
+        (Some(error), ..) if level.is_some() => ("note", error.clone()),
+        (Some(error), ..) => ("alarm", error.clone()),
+        (None, Some(how_far), ..) => ("note", how_far.clone()),
+        (None, None, Some(note), _) => ("note", note.clone()),
+        (None, None, None, Some(entry)) => ("news", render(&entry).into()),
+        (None, None, None, None) if !props.aliases.is_empty() => {
+            ("quiet", t!("This is a simulated copy of your cluster.").into())
+        }
+        (None, None, None, None) => ("quiet", t!("Nothing has happened yet.").into()),
+    };
+    let position = props.shown.as_ref().and_then(|shown| Some(shown.now.as_ref()?.position));
+    let position = position.filter(|_| level.is_none());
+    // Nobody waits for the trials of a result card.
+    let state = level.and_then(|(_, level)| level.challenge.as_ref());
+    let is_busy = props.is_busy && state.is_none_or(|state| state.result.is_none());
+    let level = level.filter(|_| tone != "note");
+    let tone = if level.is_some() { "of-level" } else { tone };
+    let why = client.clone();
+    let on_click = move |_: MouseEvent| {
+        if let Some(position) = position {
+            why.look(RequestKind::Why { position });
+        }
+    };
+    let stopper = client.clone();
+    let on_stop = move |_: MouseEvent| stopper.stop();
+    let on_terminal = move |_: MouseEvent| client.dispatch(Action::ToggleTerminal);
+    html! {
+        <div class={classes!("says", tone)}>
+            <p id="says" role="status" aria-live="polite"
+                title={level.is_none().then(|| sentence.clone())}>
+                if let Some((shown, level)) = level {
+                    { level::says(shown, level) }
+                } else {
+                    { sentence }
+                }
+            </p>
+            if is_busy || props.forming.is_some() {
+                if props.forming.is_none() {
+                    <span class="busy" role="status">{ t!("Still computing ...") }</span>
+                }
+                <button id="stop" type="button" onclick={on_stop}>{ t!("Stop") }</button>
+            }
+            if let Some(shown) = props.shown.clone().filter(|shown| shown.level.is_some()) {
+                <Transport {shown} motion={props.motion} />
+            }
+            <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
+                { t!("Why?") }
+            </button>
+            <button id="terminal-button" type="button" title={t!("Terminal (`)")}
+                aria-label={t!("Terminal")} onclick={on_terminal}>
+                <span>{ t!("Terminal") }</span>
+            </button>
+        </div>
+    }
+}
+
+/// The sentence for the shown event. A redirect is explained rather than quoted.
+fn sentence(shown: &ViewState) -> Option<Message> {
+    if let Some(open) = open_incident(shown) {
+        let since = duration(open.took);
+        return Some(message!("{since} since the call. Each command takes one second.", since));
+    }
+    let entry = shown.now.as_ref()?;
+    let sent = shown.scene.messages.last().filter(|last| last.position == entry.position);
+    let explained = sent.and_then(|sent| explain_redirect(sent).or_else(|| summary(sent, entry)));
+    Some(explained.unwrap_or_else(|| match &entry.category {
+        EventCategory::Step(line) => own_step(line),
+        _ => entry.status_message(),
+    }))
+}
+
+/// Explains a message on the stage, if it is a node's redirect.
+pub fn explain_redirect(sent: &scene::Message) -> Option<Message> {
+    let RedirectReply { kind, slot, target } = sent.redirect.as_ref()?;
+    let node = sender(sent)?;
+    Some(match kind {
+        Redirect::Ask => message!(
+            "Slot {slot} is moving, and {node} does not have this key. It says: ask {target}, this \
+             once.",
+            slot,
+            node,
+            target
+        ),
+        Redirect::Moved => message!(
+            "{node} does not serve slot {slot}, so it sends the client to {target}.",
+            node,
+            slot,
+            target
+        ),
+    })
+}
+
+/// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
+fn summary(sent: &scene::Message, entry: &EventDescription) -> Option<Message> {
+    const QUOTED_MAX: usize = 100;
+    let node = sender(sent).filter(|_| sent.kind == MessageKind::Reply)?;
+    let is_long = render(entry.sentence.message()).len() > QUOTED_MAX;
+    is_long.then(|| message!("{node} answers: {reply}", node, reply = sent.label))
+}
+
+/// The sender of a message, if it is a node.
+fn sender(sent: &scene::Message) -> Option<Arg> {
+    let Party::Node(port) = sent.from else { return None };
+    Some(Arg::Node(port))
+}

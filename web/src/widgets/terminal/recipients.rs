@@ -1,0 +1,72 @@
+//! The controls that choose where the terminal's lines go.
+
+use hashslot_lesson::format::{CommandForm, Recipient, Task};
+use hashslot_sim::step::{ClientName, Step};
+use hashslot_view::Actor;
+use yew::prelude::*;
+
+use super::sender::Sender;
+use crate::browser::locale::{self, t};
+use crate::lab::ViewState;
+
+/// The most nodes that get a button. A line can name any other, and so can its menu.
+const NODES_MAX: usize = 12;
+
+/// The sender of a task's command. `port` stands in until the learner chooses a node.
+pub fn of(form: &CommandForm, port: u16) -> Sender {
+    match form.to {
+        Recipient::Chosen => Sender::Node(port),
+        Recipient::All => Sender::All,
+        Recipient::Cli => Sender::Follow,
+    }
+}
+
+/// The node that a task of the tour tells the learner to ask. A challenge gives nothing away.
+pub fn named_by(task: &Task) -> Option<u16> {
+    match task.solution.first().filter(|_| task.challenge.is_none())?.step {
+        Step::Command { client: ClientName::Node(port), .. } => Some(port.number()),
+        _ => None,
+    }
+}
+
+/// Renders a button for each recipient. A task offers those of its `commands`.
+pub fn buttons(
+    shown: &ViewState,
+    commands: &[CommandForm],
+    current: &Sender,
+    on_choose: &Callback<Sender>,
+) -> Html {
+    let groups = [(Sender::All, t!("all servers")), (Sender::Follow, t!("cluster"))];
+    let is_offered = |sender: &Sender| match commands {
+        [] => *sender == Sender::Follow,
+        _ => commands.iter().any(|form| of(form, 0) == *sender),
+    };
+    let groups = groups.into_iter().filter(|(sender, _)| is_offered(sender));
+
+    let is_listed =
+        |&(index, &port): &(usize, &u16)| index < NODES_MAX || *current == Sender::Node(port);
+    let nodes = shown.ports.iter().enumerate().filter(is_listed);
+    let nodes = nodes.map(|(_, &port)| (Sender::Node(port), locale::node(port)));
+
+    let named = |client: &Actor| match client {
+        Actor::Named(name) if shown.level.is_none() => {
+            Some((Sender::Named(name.clone()), t!("as {name}", name)))
+        }
+        _ => None,
+    };
+    let clients = shown.client_actors.iter().filter_map(named);
+
+    let button = |(sender, text): (Sender, String)| {
+        let (value, is_chosen) = (sender.value(), sender == *current);
+        html! {
+            <button type="button" data-sender={value} aria-pressed={is_chosen.to_string()}
+                onclick={on_choose.reform(move |_| sender.clone())}>{ text }</button>
+        }
+    };
+    html! {
+        <div id="recipients" role="group" aria-label={t!("Send to")}>
+            <span aria-hidden="true">{ t!(context "recipient": "To") }</span>
+            { for groups.chain(nodes).chain(clients).map(button) }
+        </div>
+    }
+}

@@ -1,0 +1,83 @@
+//! The branches of a run as parallel timelines: the lesson's own and those that the learner forked.
+//!
+//! They are in a menu, so that a new branch takes no room from the stage.
+
+use std::rc::Rc;
+
+use hashslot_base::SimDuration;
+use yew::prelude::*;
+
+use super::track::tone;
+use crate::browser::dom::close_menu;
+use crate::browser::locale::{render, t, tn};
+use crate::lab::model::Activity;
+use crate::lab::playback::Control;
+use crate::lab::{Lane, ViewState};
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub shown: Rc<ViewState>,
+    pub on_move: Callback<Control>,
+}
+
+#[component]
+pub fn Lanes(props: &Props) -> Html {
+    let lanes = &props.shown.lanes;
+    let longest = lanes.iter().map(|lane| lane.until.micros()).max().unwrap_or(1).max(1);
+    let own = match Activity::of(&props.shown) {
+        _ if props.shown.live.is_some() => t!("live"),
+        Activity::Sandbox(_) => t!("the first run"),
+        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => t!("the lesson"),
+    };
+    let on_move = props.on_move.reform(|control| {
+        if !matches!(control, Control::Drop(_)) {
+            close_menu();
+        }
+        control
+    });
+    let name = match props.shown.branch() {
+        Some(lane) => render(&lane.label),
+        None => tn!(lanes.len(), "{count} run", "{count} runs"),
+    };
+    html! {
+        <details class="lanes menu">
+            <summary title={t!("Choose a run")}>{ name }</summary>
+            <div class="panel" role="group" aria-label={t!("Runs")}>
+                { for lanes.iter().map(|lane| lane_row(lane, &own, longest, &on_move)) }
+            </div>
+        </details>
+    }
+}
+
+fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -> Html {
+    let branch = lane.branch;
+    let on_switch = {
+        let on_move = on_move.clone();
+        move |_: MouseEvent| {
+            on_move.emit(if branch == 0 { Control::Back } else { Control::Switch(branch) });
+        }
+    };
+    let on_drop = on_move.reform(move |_: MouseEvent| Control::Drop(branch));
+    let name = if branch == 0 { own.to_owned() } else { render(&lane.label) };
+    let place = |at: SimDuration| format!("{:.2}%", 100.0 * at.micros() as f64 / longest as f64);
+    html! {
+        <div class="lane">
+            <button class="name" type="button" onclick={on_switch}
+                aria-current={lane.is_current.then_some("true")}>{ name.clone() }</button>
+            <svg aria-hidden="true">
+                <line class="rail" x1={place(lane.from)} x2={place(lane.until)} y1="10" y2="10" />
+                { for lane.moments.iter().map(|&(at, moment)| html! {
+                    <circle cx={place(at)} cy="10" r="4" class={tone(moment)}>
+                        <title>{ render(&moment.message()) }</title>
+                    </circle>
+                }) }
+            </svg>
+            if branch != 0 {
+                <button class="drop" type="button" onclick={on_drop}
+                    aria-label={t!("Delete the run {name}", name)} title={t!("Delete this run")}>
+                    { "\u{d7}" }
+                </button>
+            }
+        </div>
+    }
+}
