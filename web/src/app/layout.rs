@@ -15,6 +15,7 @@ use crate::lab::course::Entry;
 use crate::lab::model::{Activity, Aliases, Editor, Model, PageMode, Sheet, UiError};
 use crate::lab::progress::earned_stars;
 use crate::lab::worlds::Worlds;
+use crate::lab::{Pause, ViewState};
 use crate::screens::doctor::{DoctorColumn, ShareDiagnosis};
 use crate::screens::editor;
 use crate::screens::incident::{IncidentColumn, KnownNodes};
@@ -43,7 +44,7 @@ pub struct Layout<'a> {
 /// The classes of the root element, by which the style sheets arrange the panels.
 pub fn root_classes(model: &Model) -> Classes {
     let of_activity = match model.activity() {
-        Activity::Lesson => None,
+        Activity::Lesson => model.is_in_lesson().then_some("in-lesson"),
         Activity::Level(_) => Some("in-level"),
         Activity::Incident(incident) => incident.is_open().then_some("investigating"),
         Activity::Sandbox(_) => Some("in-sandbox"),
@@ -88,7 +89,7 @@ impl Layout<'_> {
                     block={displayed_block(model)}
                     engine={model.engine.clone()} worlds={self.worlds.clone()}
                     stars={earned_stars(model)}
-                    elapsed={model.shown.as_ref().map(|shown| shown.elapsed)} />
+                    shown={model.shown.clone()} is_in_lesson={model.is_in_lesson()} />
                 if let PageMode::Editor { editor, .. } = &model.mode {
                     { editor::view(editor, model) }
                 }
@@ -99,10 +100,11 @@ impl Layout<'_> {
                     ringed={model.panels.ringed.clone()} />
                 <StatusLine shown={model.shown.clone()} aliases={self.aliases.clone()}
                     note={model.note.clone()} trouble={status_error(model)}
-                    is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion} />
+                    is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion}
+                    has_prompt_line={model.has_prompt_line()} />
                 if !model.is_level() {
                     <Timeline shown={model.shown.clone()} motion={model.motion}
-                        far_end={model.connection} />
+                        far_end={model.connection} has_runs={has_runs(model)} />
                 }
                 if let Some(sheet) = model.panels.sheet { { self.sheet(sheet) } }
             </>
@@ -136,7 +138,8 @@ impl Layout<'_> {
                 <LessonColumn lesson={model.lesson.clone()} {place} course={self.course.clone()}
                     revealed={model.revealed()} picked={model.picked} {arrival}
                     trouble={model.error.clone()} is_presenting={model.panels.is_presenting}
-                    intro={self.intro.clone()} />
+                    intro={self.intro.clone()} folds={model.is_in_lesson()}
+                    has_prompt_line={model.has_prompt_line()} />
             },
             (Activity::Level(level), Some((lesson, shown))) => html! {
                 <LevelColumn key={model.key.as_deref().unwrap_or_default()} {lesson} {shown}
@@ -166,7 +169,8 @@ impl Layout<'_> {
                 motion={model.motion} pace={model.pace} ringed={model.panels.ringed.clone()}
                 layers={model.layers.or(debrief.map(|debrief| debrief.layers))}
                 question={model.question()} aliases={self.aliases.clone()}
-                redirects={model.redirects.clone()} />
+                redirects={model.redirects.clone()}
+                is_calm={!model.is_sandbox() && model.mode != PageMode::Served} />
         }
     }
 
@@ -197,6 +201,13 @@ impl Layout<'_> {
             Sheet::Class(_) => Html::default(),
         }
     }
+}
+
+/// Whether the timeline lists the runs. A lesson does so only while the learner has left it.
+fn has_runs(model: &Model) -> bool {
+    let is_away =
+        |shown: &Rc<ViewState>| shown.lesson.pause == Pause::Away && !shown.lesson.shows_result;
+    !model.is_in_lesson() || model.shown.as_ref().is_some_and(is_away)
 }
 
 /// The current block. In a level, it advances when the stage has shown the last action.

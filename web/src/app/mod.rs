@@ -28,7 +28,7 @@ use crate::lab::model::{Action, Aliases, Arrival, Model, PageMode};
 use crate::lab::pacing::use_playback;
 use crate::lab::polling::use_polling;
 use crate::lab::progress::use_progress;
-use crate::lab::reveal::is_setup;
+use crate::lab::reveal::{is_setup, must_return};
 use crate::lab::sandbox_clock::use_sandbox_clock;
 use crate::lab::worlds::{ServerMode, World, Worlds, use_world};
 use crate::lab::{Pause, RequestKind};
@@ -36,7 +36,7 @@ use crate::screens::class::ClassRoot;
 use crate::screens::real;
 use crate::widgets::language::use_coverage;
 use crate::widgets::prose::mention::{Palette, use_hover_highlight, use_palette};
-use crate::widgets::terminal::Terminal;
+use crate::widgets::terminal::{Terminal, TerminalState};
 use layout::{Layout, root_classes};
 use live_reload::use_live_reload;
 use notice::Notice;
@@ -94,7 +94,8 @@ pub fn App(props: &Props) -> Html {
         let is_open = model.panels.is_terminal_open && worlds.shown == world;
         html! {
             <ContextProvider<LabClient> context={client.clone()}>
-                <Terminal key={model.mode.terminal_key()} {is_open} shown={model.shown.clone()}
+                <Terminal previews={model.mode.previews()} {is_open} shown={model.shown.clone()}
+                    is_line={model.has_prompt_line() && worlds.shown == world}
                     is_wide={model.panels.is_terminal_wide}
                     is_docked={model.is_sandbox() && worlds.shown == world}
                     lesson={model.key.clone()} source={model.lesson.clone()} motion={model.motion}
@@ -114,15 +115,17 @@ pub fn App(props: &Props) -> Html {
         }
         { notice }
         <div class={root_classes(model)}>
-            <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
-                <ContextProvider<Palette> context={palette}>
-                    <ContextProvider<Coverage> context={coverage}>
-                        { layout.panels() }
-                    </ContextProvider<Coverage>>
-                </ContextProvider<Palette>>
-            </ContextProvider<LabClient>>
-            { terminal(World::Page, &here, &page) }
-            { terminal(World::Served, &there, &server) }
+            <ContextProvider<Palette> context={palette}>
+                <TerminalState>
+                    <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
+                        <ContextProvider<Coverage> context={coverage}>
+                            { layout.panels() }
+                        </ContextProvider<Coverage>>
+                    </ContextProvider<LabClient>>
+                    { terminal(World::Page, &here, &page) }
+                </TerminalState>
+                <TerminalState>{ terminal(World::Served, &there, &server) }</TerminalState>
+            </ContextProvider<Palette>>
         </div>
         </>
     };
@@ -172,7 +175,7 @@ fn use_initial_requests(client: &LabClient, notice: Option<AttrValue>) {
 
 /// Hook: advances past prose, `look` blocks and setup blocks automatically, once playback has
 /// caught up. After a figure's moment, a setup block waits for a press: it would change the
-/// picture.
+/// picture. A goal's result is left without a press too, unless a link has opened at it.
 #[hook]
 fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
     let open = model.lesson.as_ref().zip(model.shown.as_ref()).filter(|_| model.hold.is_none());
@@ -181,7 +184,8 @@ fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
         let is_setup = state.pause == Pause::Waiting
             && model.arrival != Arrival::Figure
             && lesson.blocks.get(block).is_some_and(is_setup);
-        let ask = state.can_read_on().then_some(RequestKind::Continue);
+        let back = (must_return(state) && model.actions > 0).then_some(RequestKind::BackToLesson);
+        let ask = state.can_read_on().then_some(RequestKind::Continue).or(back);
         Some((
             lesson.file.clone(),
             block,
@@ -194,6 +198,7 @@ fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
             // Advancing past prose must not move the stage, even if a link opened it at an earlier
             // time.
             Some((.., RequestKind::Continue)) => client.play(RequestKind::Continue),
+            Some((.., RequestKind::BackToLesson)) => client.look(RequestKind::BackToLesson),
             Some((.., ask)) => client.act(ask.clone()),
             None => {}
         }

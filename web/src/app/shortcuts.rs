@@ -57,7 +57,9 @@ pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
                     return;
                 }
                 // A command is no series of shortcuts, wherever the focus was when it began.
-                if is_for_text(event) || begins_command(event) && terminal::take_focus() {
+                if is_for_text(event)
+                    || begins_command(event) && terminal::take_focus(action_of(event).is_some())
+                {
                     return;
                 }
                 if is_presenting && event.key() == "PageDown" {

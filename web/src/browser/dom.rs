@@ -1,10 +1,11 @@
 //! Small helpers for elements of the document: finding, scrolling and focus.
 
-use gloo::utils::document;
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::{body, document};
 use wasm_bindgen::JsCast;
 use web_sys::{
-    Element, HtmlElement, HtmlSelectElement, KeyboardEvent, ScrollIntoViewOptions,
-    ScrollLogicalPosition,
+    ClipboardEvent, Element, FocusOptions, HtmlDocument, HtmlElement, HtmlSelectElement,
+    HtmlTextAreaElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPosition,
 };
 use yew::prelude::Event;
 
@@ -57,4 +58,40 @@ fn target(event: &KeyboardEvent) -> Option<Element> {
 /// Whether an author is typing in the lesson editor. The preview must not take the focus then.
 pub fn is_in_editor() -> bool {
     document().active_element().is_some_and(|element| element.id() == "source")
+}
+
+/// Moves the focus to an element, without scrolling to it.
+pub fn focus_in_place(element: &HtmlElement) {
+    let options = FocusOptions::new();
+    options.set_prevent_scroll(true);
+    // A removed element needs no focus.
+    element.focus_with_options(&options).ok();
+}
+
+/// Puts `text` into the clipboard, and returns whether that has worked.
+///
+/// `execCommand` also works on a page that is served over plain HTTP. It needs a selection, and a
+/// text area would change the line ends, so a listener supplies the text itself.
+pub fn copy_text(text: &str) -> bool {
+    let Ok(area) = document().create_element("textarea") else { return false };
+    let area: HtmlTextAreaElement = area.unchecked_into();
+    let focused = element(":focus");
+    area.set_class_name("unseen");
+    area.set_value(" ");
+    body().append_child(&area).expect("the body accepts a text area");
+    area.select();
+
+    let text = text.to_owned();
+    let active = EventListenerOptions::enable_prevent_default();
+    let _listener = EventListener::new_with_options(&area, "copy", active, move |event| {
+        let data = event.unchecked_ref::<ClipboardEvent>().clipboard_data();
+        if data.is_some_and(|data| data.set_data("text/plain", &text).is_ok()) {
+            event.prevent_default();
+        }
+    });
+    let is_copied = document().unchecked_into::<HtmlDocument>().exec_command("copy");
+
+    area.remove();
+    focused.inspect(focus_in_place);
+    is_copied.unwrap_or(false)
 }

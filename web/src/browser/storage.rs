@@ -12,6 +12,8 @@ use web_sys::Storage;
 
 const LAST: &str = "last";
 const SANDBOX: &str = "sandbox";
+/// The key that is set while the clock of the stored sandbox stands still.
+const SANDBOX_PAUSED: &str = "sandbox paused";
 const THEME: &str = "theme";
 const LESSON: &str = "lesson ";
 /// The key prefix of the most stars that the user has got in a level.
@@ -160,6 +162,18 @@ pub fn sandbox() -> Option<String> {
 /// Stores the sandbox and returns whether that succeeded.
 pub fn save_sandbox(link: &str) -> bool {
     link.len() <= LINK_MAX && set(SANDBOX, link)
+}
+
+/// Whether the user has left the stored sandbox paused.
+pub fn is_sandbox_paused() -> bool {
+    get(SANDBOX_PAUSED).is_some()
+}
+
+pub fn save_sandbox_pause(is_paused: bool) {
+    match is_paused {
+        true => _ = set(SANDBOX_PAUSED, "1"),
+        false => remove(SANDBOX_PAUSED),
+    }
 }
 
 /// The key of the lesson whose progress was stored last.

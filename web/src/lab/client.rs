@@ -54,6 +54,12 @@ pub struct Printed {
 }
 
 impl Printed {
+    /// Whether the line was refused, or its output ends with an error.
+    pub fn has_error(&self) -> bool {
+        let is_error = |line: &String| self.shown.output_format.is_error(line);
+        self.shown.refusal.is_some() || self.lines.last().is_some_and(is_error)
+    }
+
     /// Reads the response to a script line.
     pub fn of(response: &ResponseKind) -> Answer<Printed> {
         match response {

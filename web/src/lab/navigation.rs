@@ -127,7 +127,12 @@ pub fn resume(link: String, arrival: Arrival, instead: RequestKind, client: &Lab
                     may differ from what you saw then.")
             });
             let arrival = if is_begun(Some(lesson), shown) { arrival } else { Arrival::Anew };
+            // A reload of somebody's link is still that link.
+            let is_paused = again.route() != Route::Sandbox || storage::is_sandbox_paused();
             again.dispatch(Action::Arrived(arrival, answer));
+            if is_paused {
+                again.dispatch(Action::HoldSandbox);
+            }
         }
         _ => again.play(instead),
     });
@@ -169,6 +174,9 @@ pub fn open_text(
             _ if is_visit => again.dispatch(Action::Arrived(Arrival::Visit, answer)),
             _ => again.dispatch(Action::Answered(answer)),
         }
+
+        // A link shows the moment at which it was made.
+        again.dispatch(Action::HoldSandbox);
     });
 }
 

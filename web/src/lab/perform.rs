@@ -7,15 +7,13 @@ use hashslot_lab::level::LevelRequest;
 use hashslot_sim::step::{DiskState, Step};
 use yew::Callback;
 
-use super::client::LabClient;
+use super::client::{LabClient, Printed};
 use super::model::{Action, Activity, TerminalInput};
+use super::query::Answer;
 use super::{RequestKind, ResponseKind, ViewState};
 
 /// The step that lets customers come.
 pub const OPEN_SHOP: &str = "$ workload 50/s";
-
-/// The most lines of a gesture's output that the terminal shows. A reshard prints thousands.
-const ECHOED_MAX: usize = 60;
 
 /// Opens the sandbox of a first visit, whose first step lets customers come.
 pub fn open_first_sandbox(open: RequestKind, client: &LabClient) {
@@ -43,6 +41,24 @@ pub fn perform_in_turn(client: &LabClient, mut lines: VecDeque<String>, on_end: 
             handle.fetch(RequestKind::CatchUp, drop);
         }
         perform_in_turn(&handle, lines, on_end);
+    });
+}
+
+/// Runs script lines, and passes each with its output to `on_output`. An error ends the series, so
+/// that it stays the last thing that the terminal shows.
+pub fn run_until_error(
+    client: &LabClient,
+    mut lines: VecDeque<String>,
+    on_output: Callback<(String, Answer<Printed>)>,
+) {
+    let Some(line) = lines.pop_front() else { return };
+    let handle = client.clone();
+    client.run_line(line.clone(), move |output| {
+        let has_worked = output.as_ref().is_ok_and(|printed| !printed.has_error());
+        on_output.emit((line, output));
+        if has_worked {
+            run_until_error(&handle, lines, on_output);
+        }
     });
 }
 
@@ -93,12 +109,10 @@ fn is_manager(line: &str) -> bool {
     matches!(Step::parse(line), Ok(Step::RedisCli(call)) if call.manages_cluster())
 }
 
-/// Shows the lines of a gesture in the terminal, with the end of their output.
+/// Shows the lines of a gesture in the terminal, with their output.
 fn echo(client: &LabClient, lines: Vec<String>, answer: &ResponseKind) {
     let ResponseKind::Did { printed, .. } = answer else { return };
-    let omitted = printed.len().saturating_sub(ECHOED_MAX);
-    let gap = (omitted > 0).then(|| "\u{2026}".to_owned());
-    let printed = gap.into_iter().chain(printed[omitted..].iter().cloned()).collect();
+    let printed = printed.clone();
     client.dispatch(Action::Terminal(TerminalInput::Echo { lines, printed }));
 }
 

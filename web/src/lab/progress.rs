@@ -21,6 +21,7 @@ use crate::browser::storage::{self, Progress};
 pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
     score::use_score(model);
     use_best_stars(model);
+    use_sandbox_pause(model, client);
     let client = client.clone();
     let arrival = model.arrival.clone();
     let title = model.lesson.as_ref().map(|lesson| lesson.front.title.clone()).unwrap_or_default();
@@ -74,6 +75,15 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
             }
             handle.set_checkpoint(link);
         });
+    });
+}
+
+/// Hook: stores whether the user's own sandbox is paused.
+#[hook]
+fn use_sandbox_pause(model: &Model, client: &LabClient) {
+    let is_own = model.is_sandbox() && client.route() == Route::Sandbox;
+    use_effect_with(is_own.then_some(model.motion == Playback::Paused), |is_paused| {
+        is_paused.iter().copied().for_each(storage::save_sandbox_pause);
     });
 }
 

@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use hashslot_lesson::format::{Block, Node};
+use hashslot_lesson::format::Block;
 use hashslot_message::sentence;
 use hashslot_view::EventCategory;
 
@@ -137,15 +137,7 @@ pub fn is_setup(block: &Block) -> bool {
     matches!(block, Block::Lab(lab) if lab.is_setup())
 }
 
-/// The end of the blocks that speak of the result of the goal at index `goal`: the next block that
-/// needs the lesson's own run. There are none if a new section begins after the goal.
-pub fn end_of_result(lesson: &Lesson, goal: usize) -> usize {
-    let after = lesson.blocks.get(goal + 1..).unwrap_or_default();
-    if let Some(Block::Prose(prose)) = after.first()
-        && matches!(prose.text.nodes.first(), Some(Node::Heading { .. }))
-    {
-        return goal + 1;
-    }
-    let is_text = |block: &&Block| block.is_text() || matches!(block, Block::Quiz(_));
-    goal + 1 + after.iter().take_while(is_text).count()
+/// Whether the stage shows the result of a goal, and the next block needs the lesson's own run.
+pub fn must_return(state: &LessonState) -> bool {
+    state.shows_result && state.pause == Pause::Away
 }

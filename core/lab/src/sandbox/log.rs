@@ -1,7 +1,9 @@
 //! The log of a sandbox: its steps with their output, as a terminal would show them.
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::readable::Format;
 use hashslot_sim::session::lines_of;
+use hashslot_sim::step::Step;
 use hashslot_sim::{EventKind, Trace, World};
 use hashslot_view::shortened;
 use serde::{Deserialize, Serialize};
@@ -36,6 +38,8 @@ pub struct Log {
     steps: Vec<(usize, Time, LogEntry)>,
     lines: Vec<(usize, String)>,
     read: usize,
+    /// The format of the last call of redis-cli, which can go on printing while time passes.
+    pub call_format: Format,
 }
 
 impl Log {
@@ -44,6 +48,9 @@ impl Log {
         for position in self.read.max(trace.start())..trace.len() {
             let Some(event) = trace.get(position) else { continue };
             if let EventKind::Step(step) = &event.kind {
+                if matches!(**step, Step::RedisCli(_) | Step::Answer(_)) {
+                    self.call_format = Format::of_step(step);
+                }
                 let entry = LogEntry {
                     elapsed: event.at.since(world.origin()),
                     step: step.to_string(),

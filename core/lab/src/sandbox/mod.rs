@@ -20,7 +20,7 @@ use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Session, Setup};
 use serde::{Deserialize, Serialize};
 
-use crate::response::LabResult;
+use crate::response::{LabResult, ResponseKind};
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
@@ -157,6 +157,7 @@ impl Workspace {
         if self.past().is_some() {
             self.show_present();
         }
+        let is_working = RedisCliState::of(self.player.session()).work.is_some();
         let (before, known) = (self.cursor, self.player.session().trace().len());
         self.player.run(span);
         let session = self.player.session();
@@ -167,7 +168,12 @@ impl Workspace {
         let periods =
             |time: hashslot_base::Time| time.since(last_step).micros() / IDLE_AFTER.micros();
         self.idle_until = (periods(at) > periods(before.at)).then_some(at);
-        Ok(self.did(lines.into(), viewpoint))
+
+        let mut shown = Box::new(self.view_state(viewpoint));
+        if is_working {
+            shown.output_format = self.log().call_format;
+        }
+        Ok(ResponseKind::Did { printed: lines, cli_at: shown.cli_at, shown })
     }
 
     /// Fails if simulating `span` more would make the run too long to replay from a share link.

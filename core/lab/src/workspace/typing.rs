@@ -95,7 +95,9 @@ impl LineDriver<'_> {
         self.has_acted = true;
         let ResponseKind::Did { printed, shown, cli_at } = response else { return Ok(()) };
         self.cli_at = Some(cli_at);
-        if let Some(format) = format.filter(|_| !printed.is_empty()) {
+        if !printed.is_empty() {
+            let format = format.unwrap_or(shown.output_format);
+
             // One shell line can run several commands, and any of them may print stored values.
             let is_mixed = self.format.is_some_and(|earlier| earlier != format);
             self.format = Some(if is_mixed { Format::Plain } else { format });

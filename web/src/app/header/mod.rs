@@ -1,5 +1,7 @@
 //! The header bar: the link to the course, the lesson's title and progress, and the menu.
 
+mod course_list;
+mod menu;
 mod study_button;
 mod world_switch;
 
@@ -9,26 +11,22 @@ use std::sync::Arc;
 use hashslot_base::SimDuration;
 use hashslot_lab::sandbox::SANDBOX_KEY;
 use hashslot_lesson::format::{Block, Node};
-use hashslot_node::Version;
-use wasm_bindgen::JsCast;
-use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use super::open_file::open_first;
-use crate::browser::dom::{close_menu, selected_value};
-use crate::browser::locale::{self, course_page, lesson_hreflang, plain, t};
-use crate::browser::storage::{self, Progress, is_finished_on_platform, listed_lessons};
-use crate::lab::client::{LabClient, use_lab_client};
+use crate::browser::locale::{course_page, plain, t};
+use crate::lab::client::use_lab_client;
 use crate::lab::course::{self, Entry, Part, is_introductory};
-use crate::lab::model::{Action, Arrival, Editor, PageMode, Sheet, Tab};
-use crate::lab::navigation::{open_file, start_again};
+use crate::lab::model::{Action, Arrival, Editor, PageMode, Sheet};
+use crate::lab::playback::Control;
 use crate::lab::route::Route;
 use crate::lab::worlds::{ServerMode, Worlds};
-use crate::lab::{Lesson, reading};
+use crate::lab::{Lesson, ViewState, reading};
 use crate::screens::class::{ClassTools, use_mode};
-use crate::screens::editor;
 use crate::widgets::brand::brand;
-use crate::widgets::{language, stars};
+use crate::widgets::stars;
+use crate::widgets::timeline::lanes;
+use course_list::is_finished;
+use menu::{Menu, tool};
 use study_button::study_button;
 use world_switch::WorldSwitch;
 
@@ -44,8 +42,9 @@ pub struct Props {
     pub block: Option<usize>,
     /// The engine version that the worker reported; `None` until it responds.
     pub engine: Option<AttrValue>,
-    /// The simulated time shown on the stage.
-    pub elapsed: Option<SimDuration>,
+    pub shown: Option<Rc<ViewState>>,
+    /// Whether a student plays a lesson, whose terminal and runs wait in the menu.
+    pub is_in_lesson: bool,
     pub worlds: Worlds,
     pub mode: PageMode,
     /// The stars that the user has just got in the open level.
@@ -77,9 +76,26 @@ pub fn Header(props: &Props) -> Html {
     let is_writing = matches!(props.mode, PageMode::Editor { editor: Editor::Draft(_), .. });
     let page =
         lesson.and(props.open.as_deref()).and_then(|key| reading::page_of(key, &props.course));
-    // A newcomer's screen has few controls: the search is in the menu, and experiments use terms
-    // that the levels have yet to introduce.
-    let has_all_tools = lesson.and(props.open.as_deref()).is_none_or(|key| !is_introductory(key));
+
+    // Beside a text, the header has only Share. Experiments use terms that a newcomer has yet to
+    // meet, so a level does not offer them at all.
+    let is_calm = props.mode.is_learning() && !is_sandbox;
+    let is_newcomer = lesson.and(props.open.as_deref()).is_some_and(is_introductory);
+    let elapsed = props.shown.as_ref().map_or(SimDuration::ZERO, |shown| shown.elapsed);
+    let experiments = study_button(&client, elapsed);
+    let waiting_tools = html! {
+        <>
+            if props.is_in_lesson {
+                { tool(&client, "open-terminal", t!("Terminal"), Action::WidenTerminal(true)) }
+            }
+            if is_calm && !is_newcomer && !is_in_class { { experiments.clone() } }
+        </>
+    };
+    let runs = props.shown.clone().filter(|shown| props.is_in_lesson && shown.lanes.len() > 1);
+    let runs = runs.map(|shown| {
+        let (client, at) = (client.clone(), shown.clone());
+        lanes::rows(&shown, &Callback::from(move |it: Control| it.execute(&client, Some(&at))))
+    });
     html! {
         <header class={classes!("top", level.map(|_| "of-level"))}>
             { brand((!is_in_class).then(course_page)) }
@@ -87,26 +103,25 @@ pub fn Header(props: &Props) -> Html {
                 <WorldSwitch worlds={props.worlds.clone()} />
             }
             <p class="title">
-                <span class="to-course">{ place }</span>
+                if level.is_some() || is_in_class {
+                    <span class="to-course">{ place }</span>
+                } else {
+                    <a class="to-course" href={course_page()}>{ place }</a>
+                }
                 <span class="lesson-title">{ title }</span>
             </p>
             <div class="progress-bar">{ for bar }</div>
             if is_in_class { <ClassTools /> }
-            if is_writing { <a class="to-drafts" href="#write">{ t!("Your drafts") }</a> }
+            if is_writing { <a class="to-drafts" href={Route::Editor.href()}>{ t!("Your drafts") }</a> }
             <div class="tools" hidden={is_in_class}>
-                if has_all_tools {
+                if !is_calm {
                     <button class="to-search" type="button" data-search="" aria-haspopup="dialog">
                         { t!("Search") }
                     </button>
-                    if let Some(page) = page.clone() {
-                        <a class="to-reading" href={page}>{ t!("Read") }</a>
+                    if !is_sandbox {
+                        <a class="to-sandbox" href={Route::Sandbox.href()}>{ t!("Sandbox") }</a>
                     }
-                }
-                if level.is_none() && !is_sandbox {
-                    <a class="to-sandbox" href="#sandbox">{ t!("Sandbox") }</a>
-                }
-                if has_all_tools {
-                    { study_button(&client, props.elapsed.unwrap_or(SimDuration::ZERO)) }
+                    { experiments }
                 }
                 { tool(&client, "share", t!("Share"), Action::OpenSheet(Some(Sheet::Share))) }
             </div>
@@ -115,14 +130,10 @@ pub fn Header(props: &Props) -> Html {
                 is_learning={props.mode.is_learning()}
                 can_reload={!matches!(props.mode, PageMode::Doctor(_) | PageMode::Copy(_))}
                 engine={props.engine.clone()} arrival={props.arrival.clone()}
-                worlds={props.worlds.clone()} is_in_lesson={props.mode.is_learning() && !is_sandbox}
+                worlds={props.worlds.clone()} can_restart={is_calm} tools={waiting_tools} {runs}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }
-}
-
-fn is_finished(key: &str) -> bool {
-    Progress::of(key).is_some_and(|progress| progress.is_done) || is_finished_on_platform(key)
 }
 
 /// Renders one segment per level, and the sum of the stars.
@@ -170,213 +181,4 @@ fn headings(block: &Block) -> usize {
     let Block::Prose(prose) = block else { return 0 };
     let is_heading = |node: &&Node| matches!(node, Node::Heading { level: 1 | 2, .. });
     prose.text.nodes.iter().filter(is_heading).count()
-}
-
-fn tool(client: &LabClient, id: &'static str, name: String, action: Action) -> Html {
-    let client = client.clone();
-    let onclick = move |_: MouseEvent| {
-        close_menu();
-        client.dispatch(action.clone());
-    };
-    html! { <button {id} type="button" {onclick}>{ name }</button> }
-}
-
-#[derive(Properties, PartialEq)]
-struct MenuProps {
-    lesson: Option<Arc<Lesson>>,
-    course: Rc<Vec<Entry>>,
-    engine: Option<AttrValue>,
-    open: Option<AttrValue>,
-    arrival: Arrival,
-    worlds: Worlds,
-    /// Whether the menu offers to start again.
-    is_in_lesson: bool,
-    is_in_class: bool,
-    /// Whether a lesson or the sandbox is open, whose state the page restores after a reload.
-    is_learning: bool,
-    /// Whether the page may reload to switch its language. Diagnose and a copy would lose work.
-    can_reload: bool,
-    /// The path of the open lesson's reading page.
-    page: Option<String>,
-}
-
-#[component]
-fn Menu(props: &MenuProps) -> Html {
-    let client = use_lab_client();
-    let worlds = props.worlds.clone();
-    let on_file = move |event: Event| {
-        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-        open_first(input.and_then(|input| input.files()), &worlds);
-    };
-    // Render again on toggle: the stored progress may have changed since the menu was last open.
-    let look = use_force_update();
-    let on_toggle = move |_: Event| look.force_update();
-    let entry = |key: &str, route: &Route, title: &str, minutes: Option<u32>, about: &str| {
-        let is_open = (Some(key) == props.open.as_deref()).then_some("page");
-        let (best, hreflang) = (storage::stars(key), lesson_hreflang(key));
-        let state = match (Progress::of(key), minutes) {
-            _ if is_finished(key) => t!("done \u{2713}"),
-            (None, Some(minutes)) => t!("{minutes} min", minutes),
-            (Some(_), _) | (None, None) => t!("started"),
-        };
-        html! {
-            <li>
-                <a href={route.href()} {hreflang} aria-current={is_open}>
-                    <strong>{ title }</strong>
-                    <span class="minutes">
-                        if best > 0 { { stars::row(best) } } else { { state } }
-                    </span>
-                    if !about.is_empty() { <span class="about">{ about }</span> }
-                </a>
-            </li>
-        }
-    };
-    let levels = course::part(&props.course, Part::Level).zip(1..).map(|(level, number)| {
-        let title = format!("{number}. {}", plain(&level.title));
-        entry(&level.key, &level.route, &title, Some(level.minutes), "")
-    });
-    let builtin = course::part(&props.course, Part::Lesson).map(|lesson| {
-        let (title, about) = (plain(&lesson.title), plain(&lesson.about));
-        entry(&lesson.key, &lesson.route, &title, Some(lesson.minutes), &about)
-    });
-    let own = listed_lessons();
-    let own = own.iter().filter(|(key, _)| props.course.iter().all(|listed| listed.key != *key));
-    let own = own.map(|(key, title)| {
-        entry(key, &Route::Lesson(key.clone()), title, None, &t!("A lesson of your own"))
-    });
-    let place =
-        (props.is_learning && props.open.is_some()).then_some((&props.worlds.page, &props.arrival));
-    let engine = match props.engine.as_deref() {
-        Some(version) => t!("engine {version}", version),
-        None => t!("starting ..."),
-    };
-    html! {
-        <details class="menu" id="lessons" ontoggle={on_toggle}>
-            <summary aria-label={t!("Menu")} title={t!("Menu")}>{ "\u{22ef}" }</summary>
-            <ul class="panel">
-                if props.can_reload {
-                    <li class="languages">
-                        { language::switch(place) }
-                        { language::origin_note() }
-                    </li>
-                }
-                { for levels }
-                <li class="beginnings">
-                    { tool(&client, "details", t!("Details"), Action::OpenTab(Some(Tab::Events))) }
-                    { tool(&client, "keys", t!("Settings and keys"),
-                        Action::OpenSheet(Some(Sheet::Keys))) }
-                    { tool(&client, "hand-in", t!("Hand in your work ..."),
-                        Action::OpenSheet(Some(Sheet::HandIn))) }
-                    if !props.is_in_class {
-                        <button type="button" data-search="" aria-haspopup="dialog">
-                            { t!("Search") }
-                        </button>
-                    }
-                </li>
-                if let Some(page) = props.page.clone() {
-                    <li><a href={page}><strong>{ t!("Read this lesson") }</strong></a></li>
-                }
-                <li>
-                    <a href={course_page()}>
-                        <strong>{ t!("All lessons") }</strong>
-                        <span class="about">{ t!("Chapters, and your progress") }</span>
-                    </a>
-                </li>
-                <li>
-                    <a href="#sandbox">
-                        <strong>{ t!("Sandbox") }</strong>
-                        <span class="about">
-                            { t!("Build a cluster of your own, and break it") }
-                        </span>
-                    </a>
-                </li>
-                <li>
-                    <a href="#diagnose" onclick={|_| { close_menu(); }}>
-                        <strong>{ t!("Diagnose") }</strong>
-                        <span class="about">{ t!("Paste the output of a real cluster") }</span>
-                    </a>
-                </li>
-                { for builtin }
-                { for own }
-                <li>
-                    <label class="file">
-                        { t!("Open a file: a lesson (.md), or a saved or recorded run") }
-                        <input type="file" id="open-file" accept=".md,.lab,.session,text/*"
-                            onchange={on_file} />
-                    </label>
-                </li>
-                if props.is_in_lesson { { restart_items(props) } }
-                <li>
-                    <a href="#write" hreflang={locale::language().english_hreflang()}
-                        onclick={|_| { close_menu(); }}>
-                        <strong>{ t!("Write a lesson") }</strong>
-                        <span class="about">
-                            { t!("For teachers: the editor and your drafts") }
-                        </span>
-                    </a>
-                </li>
-                <li class="engine" id="engine" data-ready={props.engine.is_some().to_string()}>
-                    { engine }
-                </li>
-            </ul>
-        </details>
-    }
-}
-
-/// Renders the menu items that restart the lesson or the course, and the server selector.
-fn restart_items(props: &MenuProps) -> Html {
-    // A lesson opened from a saved run has no file, and its server version cannot be changed.
-    let lesson = props.lesson.as_ref().filter(|lesson| !lesson.file.is_empty());
-    let (page, arrival) = (props.worlds.page.clone(), props.arrival.clone());
-    let on_lesson = move |_: MouseEvent| {
-        close_menu();
-        start_again(&arrival, &page);
-    };
-    let page = props.worlds.page.clone();
-    let on_course = move |_: MouseEvent| {
-        close_menu();
-        page.dispatch(Action::OpenSheet(Some(Sheet::Course)));
-    };
-    let page = props.worlds.page.clone();
-    let on_copy = move |_: MouseEvent| {
-        close_menu();
-        editor::copy_open_lesson(&page);
-    };
-    html! {
-        <li class="beginnings">
-            <button id="again" type="button" onclick={on_lesson}>
-                { t!("Start this lesson again") }
-            </button>
-            <button id="course" type="button" onclick={on_course}>
-                { t!("Start the course again ...") }
-            </button>
-            if let Some(lesson) = lesson.filter(|lesson| !lesson.source.is_empty()) {
-                <button id="edit-copy" type="button" onclick={on_copy}>
-                    { t!("Edit a copy") }
-                </button>
-                // A class is marked by the rules that its lesson names.
-                if !props.is_in_class { { servers(lesson, &props.worlds.page) } }
-            }
-        </li>
-    }
-}
-
-/// Renders the server version selector. Choosing another version restarts the lesson.
-fn servers(lesson: &Arc<Lesson>, page: &LabClient) -> Html {
-    let (lesson, page) = (lesson.clone(), page.clone());
-    let version = lesson.front.version;
-    let on_choice = move |event: Event| {
-        let Some(Ok(version)) = selected_value(&event).map(|name| name.parse()) else { return };
-        close_menu();
-        open_file(lesson.file.clone(), lesson.source_for(version), &page);
-    };
-    let option = |one: Version| {
-        html! { <option selected={one == version}>{ one.title() }</option> }
-    };
-    html! {
-        <label>
-            { t!("Rules of") }{ " " }
-            <select id="server" onchange={on_choice}>{ for Version::ALL.map(option) }</select>
-        </label>
-    }
 }

@@ -4,6 +4,7 @@ use hashslot_analysis::SavedRun;
 use hashslot_base::SimDuration;
 use yew::prelude::*;
 
+use crate::browser::dom::close_menu;
 use crate::browser::locale::t;
 use crate::lab::client::LabClient;
 use crate::lab::model::Action;
@@ -18,6 +19,7 @@ pub fn study_button(client: &LabClient, elapsed: SimDuration) -> Html {
             let client = client.clone();
             move |elapsed| client.look(RequestKind::Seek { elapsed })
         });
+        close_menu();
         client.dispatch(Action::Pause);
         client.ask(query::saved_run(), move |run| {
             study::open(run.map(|run| SavedRun::new(&run.text)), elapsed, on_show);

@@ -34,6 +34,8 @@ pub enum Action {
     /// Runs the sandbox at full speed.
     Rush,
     Pause,
+    /// Stops the clock of a sandbox that has just opened, and says so.
+    HoldSandbox,
     /// Pauses playback before a seek, so that it stays at the state that is returned.
     Look,
     SetPace(Pace),
@@ -41,15 +43,14 @@ pub enum Action {
     Status(AttrValue),
     OpenTab(Option<Tab>),
     OpenSheet(Option<Sheet>),
+    /// Opens or closes the terminal. A prompt that is always there takes the focus instead.
     ToggleTerminal,
     ShowTerminal(bool),
-    /// Makes the terminal as wide as the page, or as the column again.
+    /// Opens the terminal as wide as the page, or makes it as wide as the column again.
     WidenTerminal(bool),
     /// Opens and focuses the terminal, and connects it to this node, if any.
     Connect(Option<u16>),
     Terminal(TerminalInput),
-    /// Opens the terminal in full width, and prints these lines there.
-    Print(Vec<String>),
     TogglePresent,
     Busy(bool),
     /// A lesson was opened: how it was entered, and the lab's response.

@@ -23,7 +23,7 @@ use super::worlds::World;
 use super::{Lesson, LessonInfo, Pause, Reason, Redirected, RunnerRequest, ViewState};
 pub use action::Action;
 pub use aliases::Aliases;
-pub use mode::{Activity, PageMode, current_task, open_incident};
+pub use mode::{Activity, PageMode, current_goal, current_task, open_incident};
 pub use panels::{ClassSheet, Form, Panels, Sheet, Tab};
 pub use terminal_queue::{TerminalInput, TerminalQueue};
 pub use tools::{ClusterCopy, CopySource, Doctor, Editor, OpenDraft};
@@ -198,6 +198,18 @@ impl Model {
     /// The open tab of the dock. There is none during an incident, since it would show the cause.
     pub fn tab(&self) -> Option<Tab> {
         self.panels.tab.filter(|_| !self.is_investigating())
+    }
+
+    /// Whether a student plays a lesson, whose screen keeps its tools behind the menu.
+    pub fn is_in_lesson(&self) -> bool {
+        self.mode.is_learning()
+            && self.lesson.is_some()
+            && matches!(self.activity(), Activity::Lesson)
+    }
+
+    /// Whether the terminal is one line at the foot of the lesson, whose text shows the replies.
+    pub fn has_prompt_line(&self) -> bool {
+        self.is_in_lesson() && !self.panels.is_presenting && !self.panels.is_terminal_open
     }
 
     /// Whether the sandbox is open.

@@ -15,12 +15,12 @@ use std::rc::Rc;
 
 use hashslot_lab::level::LevelState;
 use hashslot_lab::sandbox::SandboxState;
-use hashslot_lesson::format::Task;
+use hashslot_lesson::format::{Block, Goal, Task};
 use hashslot_lesson::incident::IncidentState;
 
 use super::{ClusterCopy, Doctor, Editor};
 use crate::browser::locale::t;
-use crate::lab::{Lesson, ViewState};
+use crate::lab::{Lesson, Pause, ViewState};
 
 /// The purpose for which the page uses a lab.
 #[derive(Clone, Default, PartialEq)]
@@ -82,8 +82,8 @@ impl PageMode {
         }
     }
 
-    /// A key that changes whenever the terminal must be emptied.
-    pub fn terminal_key(&self) -> u32 {
+    /// The number of texts that the editor has opened in the lab.
+    pub fn previews(&self) -> u32 {
         match self {
             PageMode::Editor { previews, .. } => *previews,
             PageMode::Learning | PageMode::Doctor(_) | PageMode::Copy(_) | PageMode::Served => 0,
@@ -123,6 +123,15 @@ impl<'a> Activity<'a> {
 /// The incident of `shown`, until its debrief.
 pub fn open_incident(shown: &ViewState) -> Option<&IncidentState> {
     shown.incident.as_ref().filter(|incident| incident.is_open())
+}
+
+/// The goal that the learner works on.
+pub fn current_goal<'a>(lesson: &'a Lesson, shown: &ViewState) -> Option<&'a Goal> {
+    let is_waiting = shown.lesson.pause == Pause::Waiting;
+    match lesson.blocks.get(shown.lesson.block).filter(|_| is_waiting)? {
+        Block::Goal(goal) => Some(goal),
+        _ => None,
+    }
 }
 
 /// The task that the learner works on. A challenge counts once it has begun.

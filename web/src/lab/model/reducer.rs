@@ -27,6 +27,7 @@ impl Reducible for Model {
             Action::CloseLesson => {
                 // The next text opens with its whole column.
                 model.panels.is_terminal_open &= !model.mode.is_learning();
+                model.panels.is_terminal_wide &= model.panels.is_terminal_open;
                 model.panels.sheet.take_if(|sheet| *sheet == Sheet::Finale);
                 model = model.without_lesson();
             }
@@ -61,6 +62,11 @@ impl Reducible for Model {
                 model.run_sandbox();
             }
             Action::Pause => model.motion = Playback::Paused,
+            Action::HoldSandbox if model.is_sandbox() => {
+                model.motion = Playback::Paused;
+                model.note.get_or_insert_with(|| t!("The clock stands still. Press Play.").into());
+            }
+            Action::HoldSandbox => {}
             Action::Look => {
                 model.motion = Playback::Paused;
                 model.is_following = false;
@@ -69,17 +75,19 @@ impl Reducible for Model {
             Action::Status(text) => model.note = Some(text),
             Action::OpenTab(tab) => model.panels.tab = tab,
             Action::OpenSheet(sheet) => model.panels.sheet = sheet,
+            Action::ToggleTerminal if model.has_prompt_line() => {
+                model.tell_terminal(TerminalInput::Connect(None));
+            }
             Action::ToggleTerminal => {
                 model.panels.is_terminal_open = !model.panels.is_terminal_open;
             }
             Action::ShowTerminal(is_open) => model.panels.is_terminal_open = is_open,
-            Action::WidenTerminal(is_wide) => model.panels.is_terminal_wide = is_wide,
+            Action::WidenTerminal(is_wide) => {
+                model.panels.is_terminal_open = true;
+                model.panels.is_terminal_wide = is_wide;
+            }
             Action::Connect(node) => model.tell_terminal(TerminalInput::Connect(node)),
             Action::Terminal(input) => model.tell_terminal(input),
-            Action::Print(lines) => {
-                model.terminal_queue.push(TerminalInput::Print(lines));
-                (model.panels.is_terminal_open, model.panels.is_terminal_wide) = (true, true);
-            }
             Action::TogglePresent => model.panels.is_presenting = !model.panels.is_presenting,
             Action::Busy(is_busy) => {
                 model.is_busy = is_busy;
@@ -114,7 +122,7 @@ impl Model {
         let is_echo = matches!(input, TerminalInput::Echo { .. });
         // The sandbox's terminal follows the lab's log, which has these lines too.
         if !(is_echo && self.is_sandbox()) {
-            self.panels.is_terminal_open |= !is_echo;
+            self.panels.is_terminal_open |= !is_echo && !self.has_prompt_line();
             self.terminal_queue.push(input);
         }
     }
@@ -139,7 +147,7 @@ impl Model {
             ResponseKind::Shown(shown) => self.show(*shown),
             ResponseKind::Did { printed: lines, shown, .. } if self.is_sandbox() => {
                 if !lines.is_empty() {
-                    self.terminal_queue.push(TerminalInput::Print(lines));
+                    self.terminal_queue.push(TerminalInput::Print(lines, shown.output_format));
                 }
                 self.show(*shown);
             }

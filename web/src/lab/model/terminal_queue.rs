@@ -3,6 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use hashslot_lesson::readable::Format;
+
 /// A request to the terminal.
 #[derive(Clone, Debug, PartialEq)]
 pub enum TerminalInput {
@@ -13,7 +15,9 @@ pub enum TerminalInput {
     /// Prints script lines that have run already, with their output.
     Echo { lines: Vec<String>, printed: Vec<String> },
     /// Prints output without a script line.
-    Print(Vec<String>),
+    Print(Vec<String>, Format),
+    /// Adds a word to the line that is being typed.
+    Insert(String),
 }
 
 /// The requests that the terminal has not carried out yet.

@@ -93,6 +93,18 @@ fn the_terminal_gets_every_request_since_the_last_render_once() {
     assert!(model.terminal_queue != rendered.terminal_queue, "the terminal would not render");
     assert_eq!(model.terminal_queue.take(), [echo("$ add node 7006"), echo("$ run 5s")]);
 
-    let model = model.reduce(Action::Print(vec!["OK".to_owned()]));
-    assert_eq!(model.terminal_queue.take(), [TerminalInput::Print(vec!["OK".to_owned()])]);
+    let model = model.reduce(Action::Connect(None));
+    assert_eq!(model.terminal_queue.take(), [TerminalInput::Connect(None)]);
+}
+
+#[test]
+fn a_lesson_keeps_its_one_line_prompt_until_the_learner_asks_for_the_terminal() {
+    let open = RequestKind::Open { lesson: "redirects".to_owned() };
+    let model = after(Rc::new(Model::default()), &mut Lab::default(), open);
+    let model = model.reduce(Action::Connect(Some(7001))).reduce(Action::ToggleTerminal);
+    assert!(model.has_prompt_line());
+
+    let model = model.reduce(Action::WidenTerminal(true));
+    assert!(!model.has_prompt_line());
+    assert!(model.reduce(Action::Escape).has_prompt_line());
 }

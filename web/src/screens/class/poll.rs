@@ -186,7 +186,7 @@ fn wrong_prediction(props: &Props, predict: &Predict, option: usize) -> Html {
     match (&choice.never, &props.verdict) {
         (Some(never), _) => why_not(option, inline_md(never)),
         (_, Some(RunnerRequest::Verdict { counter: Some(run), .. })) if run.option == option => {
-            counter_run(choice, run, Some(&letter(option)))
+            counter_run(predict, choice, run, Some(&letter(option)))
         }
         _ if choice.counters.is_empty() || !props.is_current => Html::default(),
         _ => html! {

@@ -1,5 +1,7 @@
 //! The recording, which takes the place of the lesson column: its steps, and what they can become.
 
+use std::rc::Rc;
+
 use hashslot_lab::authoring::{Action as EditAction, AuthorRequest, RecordedStep};
 use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
@@ -8,8 +10,8 @@ use super::{Run, button};
 use crate::browser::dom::{element, scroll_to};
 use crate::lab::client::use_lab_client;
 use crate::lab::{RequestKind, query};
-use crate::widgets::console::step::step_row;
-use crate::widgets::console::transcript::output;
+use crate::widgets::console::reply::Reply;
+use crate::widgets::console::step::{format_of, step_row};
 
 /// The most output lines of a step that are shown.
 const LINES_MAX: usize = 4;
@@ -80,7 +82,8 @@ pub fn Recording(props: &Props) -> Html {
         }
         html! {
             <div class="step done">
-                { step_row(&step.line) }{ output(&printed) }
+                { step_row(&step.line) }
+                <Reply lines={Rc::new(printed)} format={format_of([&step.line])} />
             </div>
         }
     };

@@ -1,13 +1,15 @@
 //! A `look` block: a line that points to a part of the UI, and a button that opens or highlights
 //! it.
 
-use hashslot_lesson::format::{Look, LookTarget};
+use std::sync::Arc;
+
+use hashslot_lesson::format::{Block, Look, LookTarget};
 use yew::prelude::*;
 
-use super::open_sight;
 use crate::browser::locale::t;
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::model::Action;
+use crate::lab::model::{Action, Tab};
+use crate::lab::{Lesson, RequestKind};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -52,5 +54,39 @@ fn instruction(sight: LookTarget) -> String {
         LookTarget::Timeline => {
             t!("Look at the timeline: each mark is a decision. Go back to one.")
         }
+    }
+}
+
+/// Hook: highlights the targets of the `look` blocks that the lesson has just passed. The
+/// highlights are cleared at its next step.
+#[hook]
+pub fn use_highlights(lesson: Option<Arc<Lesson>>, block: Option<usize>, client: &LabClient) {
+    let client = client.clone();
+    let file = lesson.as_ref().map(|lesson| lesson.file.clone());
+    use_effect_with((file, block), move |(_, block)| {
+        let (Some(lesson), Some(block)) = (lesson, *block) else { return };
+        let passed = lesson.blocks.iter().take(block).rev();
+        let texts = passed.take_while(|block| matches!(block, Block::Prose(_) | Block::Look(_)));
+        let sights: Vec<LookTarget> = texts
+            .filter_map(|block| match block {
+                Block::Look(look) => Some(look.sights.clone()),
+                _ => None,
+            })
+            .flatten()
+            .collect();
+        client.dispatch(Action::Highlight(sights));
+    });
+}
+
+/// Opens the dock tab that shows a `look` target, if there is one.
+fn open_sight(sight: LookTarget, client: &LabClient) {
+    match sight {
+        LookTarget::Beliefs(_) => client.dispatch(Action::OpenTab(Some(Tab::Beliefs))),
+        LookTarget::Events => client.dispatch(Action::OpenTab(Some(Tab::Events))),
+        LookTarget::Why(node) => client.play(RequestKind::Diagnose { node: node.number() }),
+        LookTarget::Node(_)
+        | LookTarget::Link(..)
+        | LookTarget::Timeline
+        | LookTarget::Survival => {}
     }
 }

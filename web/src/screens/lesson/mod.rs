@@ -1,42 +1,43 @@
-//! The lesson column: the blocks reached so far and the next action.
+//! The lesson's screen: a column with the blocks reached so far and the next action. The stage, the
+//! timeline and the prompt are widgets that it shares with the other screens.
 //!
 //! The blocks up to the current one are shown. At any time there is at most one primary control,
 //! marked `#primary`; when it changes it gets the focus, so that a lesson can be played through by
 //! pressing Enter.
 
+mod blocks;
 mod ending;
+mod finished;
 mod look;
 mod next_action;
+mod pieces;
+mod scroll;
 
-use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use hashslot_lesson::format::{Block, Exchange, LookTarget};
-use web_sys::{Element, FocusOptions, HtmlElement, ScrollLogicalPosition};
+use hashslot_lesson::format::{Block, Exchange};
+use web_sys::Element;
 use yew::prelude::*;
 
-use crate::browser::dom::{element, is_in_editor, scroll_to};
 use crate::browser::locale::{gap, lesson_hreflang, plain, t};
 use crate::browser::media::use_is_printing;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::course::{self, Entry};
-use crate::lab::model::{Action, Arrival, Tab, UiError};
+use crate::lab::model::{Arrival, UiError};
 use crate::lab::progress::has_progress;
-use crate::lab::reveal::{Revealed, end_of_result};
+use crate::lab::reveal::{Revealed, must_return};
 use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest};
-use crate::screens::class::{self, Mode, Question, use_mode};
+use crate::screens::class::{self, Mode, use_mode};
 use crate::widgets::arrival::{arrival, start_again_button};
-use crate::widgets::console::transcript::transcript;
-use crate::widgets::exercise::goal::{Attempt, GoalBlock};
-use crate::widgets::exercise::prediction::Prediction;
-use crate::widgets::exercise::quiz::QuizBlock;
 use crate::widgets::language::EnglishNote;
-use crate::widgets::prose::Prose;
-use crate::widgets::terminal;
+use crate::widgets::read_on::ReadOn;
+use crate::widgets::terminal::OwnLines;
+use blocks::Blocks;
 use ending::ending;
-use look::LookBlock;
+use look::use_highlights;
 use next_action::{Next, NextAction};
+use scroll::{use_focus_on_primary, use_output_in_view, use_scroll_to_notice};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -52,6 +53,10 @@ pub struct Props {
     pub arrival: Arrival,
     /// Whether presenter mode is on, in which answers stay hidden.
     pub is_presenting: bool,
+    /// Whether finished parts fold. An author's preview has all of them open.
+    pub folds: bool,
+    /// Whether the prompt is one line, so that the replies belong in this column.
+    pub has_prompt_line: bool,
     /// The first paragraphs of the lesson, shown until the worker has opened it.
     pub intro: Option<Element>,
 }
@@ -59,16 +64,10 @@ pub struct Props {
 #[component]
 pub fn LessonColumn(props: &Props) -> Html {
     let client = use_lab_client();
-    let on_do = &Callback::from({
-        let client = client.clone();
-        move |ask| match ask {
-            RequestKind::Choose { .. } => client.act_in_lesson(ask),
-            _ => client.act(ask),
-        }
-    });
     let mode = use_mode();
     let is_printing = use_is_printing();
-    use_highlights(props, &client);
+    let block = props.revealed.as_ref().map(|revealed| revealed.state.block);
+    use_highlights(props.lesson.clone(), block, &client);
     let open = props.lesson.as_ref().zip(props.revealed.as_ref());
     let next = open.and_then(|(lesson, revealed)| next_action(lesson, revealed, &props.arrival));
     let is_begun = open.is_some_and(|(lesson, revealed)| has_progress(lesson, &revealed.state));
@@ -79,6 +78,8 @@ pub fn LessonColumn(props: &Props) -> Html {
     let is_away = open.is_some_and(|(_, revealed)| {
         revealed.state.pause == Pause::Away && !revealed.state.shows_result
     });
+    let held = open.map(|(_, revealed)| revealed).filter(|revealed| revealed.is_held);
+    use_output_in_view(held.map(|revealed| revealed.state.done.len()));
     let (column, content) = (use_node_ref(), use_node_ref());
     use_scroll_to_notice(is_away, props.trouble.clone());
     let Some((lesson, revealed)) = open else {
@@ -94,24 +95,9 @@ pub fn LessonColumn(props: &Props) -> Html {
         };
     };
     let state = &revealed.state;
-    let count = if is_printing { usize::MAX } else { last_block(state) + 1 };
+    let last = if is_printing { usize::MAX } else { last_block(state) };
     let place = props.place.as_deref();
-    let is_reached = |verdict: &RunnerRequest| {
-        matches!(verdict, RunnerRequest::GoalVerdict { spent: Some(_), .. })
-    };
-    let reached = state.verdicts.iter().filter(|(_, verdict)| is_reached(verdict));
-    let returns: Vec<usize> = reached.map(|(&goal, _)| end_of_result(lesson, goal)).collect();
-    let blocks = lesson.blocks.iter().enumerate().take(count).map(|(index, source)| {
-        let content = block(index, source, (lesson, revealed), props, mode, on_do);
-        html! {
-            <div class="lesson-block" data-block={index.to_string()} key={index}>
-                if returns.contains(&index) {
-                    <p class="returned">{ t!("The lesson goes on without your steps.") }</p>
-                }
-                { content }
-            </div>
-        }
-    });
+    let is_at_goal = matches!(state.ask, RunnerRequest::Goal { .. }) && !is_away;
     let is_following = mode == Some(Mode::Following);
     let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
     html! {
@@ -122,26 +108,32 @@ pub fn LessonColumn(props: &Props) -> Html {
             }
             { arrival(&props.arrival, place, has_progress(lesson, state), &client) }
             <EnglishNote />
-            <div class="blocks" lang={lesson.front.lang.clone()} ref={content.clone()}>
-                { for blocks }
+            <div ref={content.clone()}>
+                <div class="blocks" lang={lesson.front.lang.clone()}>
+                    <Blocks key={place.unwrap_or_default()} lesson={lesson.clone()}
+                        revealed={revealed.clone()} {last} folds={props.folds && !is_printing}
+                        picked={props.picked} is_presenting={props.is_presenting} />
+                </div>
+                if let Some(next) = next.clone() { <NextAction {next} /> }
+                if state.ask == RunnerRequest::Done && !revealed.is_held {
+                    { ending(
+                        lesson,
+                        state,
+                        course::next(&props.course, place.unwrap_or_default(), &lesson.front.title),
+                        start_again_button(&props.arrival, &client),
+                    ) }
+                }
             </div>
             if is_away { { branch_notice(&client) } }
-            if state.ask == RunnerRequest::Done && !revealed.is_held {
-                { ending(
-                    state,
-                    course::next(&props.course, place.unwrap_or_default(), &lesson.front.title),
-                    start_again_button(&props.arrival, &client),
-                ) }
+            if props.has_prompt_line {
+                <OwnLines below={is_at_goal.then_some(".lesson-block:last-child .goal")} />
             }
             { for mode.map(|mode| class::foot(mode, revealed)) }
-            if let Some(next) = next { <NextAction {next} {column} {content} /> }
+            if next.is_some() && !revealed.is_held {
+                <ReadOn {column} {content} revision={state.block} />
+            }
         </main>
     }
-}
-
-/// Whether the stage shows the result of a goal, and the next block needs the lesson's own run.
-fn must_return(state: &LessonState) -> bool {
-    state.shows_result && state.pause == Pause::Away
 }
 
 /// The index of the last block to show.
@@ -149,7 +141,7 @@ fn last_block(state: &LessonState) -> usize {
     state.block.saturating_sub(must_return(state).into())
 }
 
-/// The action for the bottom bar; `None` while the lesson advances automatically, or the learner is
+/// The next action; `None` while the lesson advances automatically, or the learner is
 /// on another branch.
 fn next_action(lesson: &Lesson, revealed: &Revealed, arrival: &Arrival) -> Option<Next> {
     let (state, block) = (&revealed.state, revealed.state.block);
@@ -173,63 +165,6 @@ fn next_action(lesson: &Lesson, revealed: &Revealed, arrival: &Arrival) -> Optio
         }
         _ => Some(Next::Below(block, state.ask.clone())),
     }
-}
-
-fn block(
-    index: usize,
-    block: &Block,
-    (lesson, revealed): (&Lesson, &Revealed),
-    props: &Props,
-    mode: Option<Mode>,
-    on_do: &Callback<RequestKind>,
-) -> Html {
-    let (state, is_for_room) = (&revealed.state, props.is_presenting);
-    let is_here = state.pause == Pause::Waiting && index == state.block;
-    let is_current = is_here && !revealed.is_held;
-    let verdict = state.verdicts.get(&index).cloned();
-    let is_vote =
-        mode == Some(Mode::Teaching) || mode == Some(Mode::Following) && verdict.is_none();
-    match block {
-        Block::Predict(_) | Block::Quiz(_) if is_vote => html! {
-            <Question {index} block={block.clone()} {verdict} {is_current}
-                picked={props.picked.filter(|_| is_current)} {on_do} />
-        },
-        Block::Prose(text) => html! { <Prose text={text.text.clone()} /> },
-        Block::Lab(lab) => transcript(lab, &state.done, is_here && revealed.is_held),
-        Block::Predict(predict) => html! {
-            <Prediction {index} predict={predict.clone()} {verdict} {is_current}
-                has_node_options={is_current && has_node_options(state)}
-                picked={props.picked.filter(|_| is_current)} is_covered={is_for_room} {on_do} />
-        },
-        Block::Quiz(quiz) => html! {
-            <QuizBlock {index} quiz={quiz.clone()} {verdict} {is_current} {is_for_room} {on_do} />
-        },
-        Block::Goal(goal) => {
-            let attempt = is_current.then(|| Attempt {
-                spent: state.spent,
-                checks: state.checks.clone(),
-                has_begun: revealed.is_on_branch,
-                is_out_of_steps: state.is_out_of_steps,
-                note: state.note,
-                is_playing: revealed.is_trying,
-            });
-            let has_result_text =
-                end_of_result(lesson, index) > index + 1 || index + 1 == lesson.blocks.len();
-            html! {
-                <GoalBlock goal={goal.clone()} {verdict} {attempt} {has_result_text} {is_for_room}
-                    {on_do} />
-            }
-        }
-        Block::Look(look) => html! { <LookBlock look={look.clone()} /> },
-        // An incident has a column of its own.
-        Block::Incident(_) | Block::Task(_) => Html::default(),
-    }
-}
-
-/// Whether clicks on nodes choose between the options of the open prediction.
-fn has_node_options(state: &LessonState) -> bool {
-    state.redirect_targets.iter().flatten().filter_map(|&node| state.option_naming(node)).count()
-        > 1
 }
 
 /// Renders the notice shown below the blocks while the learner is on another branch.
@@ -272,109 +207,4 @@ fn lesson_errors(texts: &[AttrValue]) -> Html {
             { for texts.iter().map(|text| html! { <pre tabindex="0">{ text }</pre> }) }
         </>
     }
-}
-
-/// Hook: highlights the targets of the `look` blocks that the lesson has just passed. The
-/// highlights are cleared at its next step.
-#[hook]
-fn use_highlights(props: &Props, client: &LabClient) {
-    let lesson = props.lesson.clone();
-    let block = props.revealed.as_ref().map(|revealed| revealed.state.block);
-    let client = client.clone();
-    let file = lesson.as_ref().map(|lesson| lesson.file.clone());
-    use_effect_with((file, block), move |(_, block)| {
-        let (Some(lesson), Some(block)) = (lesson, *block) else { return };
-        let passed = lesson.blocks.iter().take(block).rev();
-        let texts = passed.take_while(|block| matches!(block, Block::Prose(_) | Block::Look(_)));
-        let sights: Vec<LookTarget> = texts
-            .filter_map(|block| match block {
-                Block::Look(look) => Some(look.sights.clone()),
-                _ => None,
-            })
-            .flatten()
-            .collect();
-        client.dispatch(Action::Highlight(sights));
-    });
-}
-
-/// Opens the dock tab that shows a `look` target, if there is one.
-pub fn open_sight(sight: LookTarget, client: &LabClient) {
-    match sight {
-        LookTarget::Beliefs(_) => client.dispatch(Action::OpenTab(Some(Tab::Beliefs))),
-        LookTarget::Events => client.dispatch(Action::OpenTab(Some(Tab::Events))),
-        LookTarget::Why(node) => client.play(RequestKind::Diagnose { node: node.number() }),
-        LookTarget::Node(_)
-        | LookTarget::Link(..)
-        | LookTarget::Timeline
-        | LookTarget::Survival => {}
-    }
-}
-
-/// The blocks up to this index are at the top of the lesson and need no scrolling.
-const LAST_TOP_BLOCK: usize = 1;
-
-/// Hook: scrolls new blocks into view and focuses the primary control.
-#[hook]
-fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
-    let seen = use_mut_ref(BTreeSet::<usize>::new);
-    use_effect_with(step, move |step| {
-        let Some((block, next)) = step.as_ref().filter(|_| !is_in_editor()) else { return };
-        let primary = element("#primary");
-        // A learner who tries a goal again goes on typing.
-        let is_at_goal = matches!(next, Next::Below(_, RunnerRequest::Goal { .. }));
-        let is_typing = is_at_goal && terminal::has_focus();
-        if let Some(primary) = primary.as_ref().filter(|_| !is_typing) {
-            let options = FocusOptions::new();
-            options.set_prevent_scroll(true);
-            // Ignore the error: the element is in the document and may already have the focus.
-            let _ = primary.focus_with_options(&options);
-        }
-        let mut seen = seen.borrow_mut();
-        let first_new = (0..=*block).find(|index| !seen.contains(index));
-        let is_fresh = seen.is_empty() || *block == 0;
-        if is_fresh {
-            seen.clear();
-        }
-        seen.extend(0..=*block);
-        let news = first_new.and_then(|index| element(&format!("[data-block='{index}']")));
-        match news {
-            // A resumed lesson scrolls to its current block.
-            _ if is_fresh && is_begun && *block > LAST_TOP_BLOCK => {
-                let here = element(&format!("[data-block='{block}']"));
-                here.iter().for_each(|here| scroll_to(here, ScrollLogicalPosition::Start));
-            }
-            _ if is_fresh => {}
-            Some(news) => scroll_below_output(&news),
-            None if *next == Next::Skip => {
-                let playing = element(".step.playing");
-                playing.inspect(|step| scroll_to(step, ScrollLogicalPosition::Nearest));
-            }
-            None => primary
-                .iter()
-                .for_each(|primary| scroll_to(primary, ScrollLogicalPosition::Nearest)),
-        }
-    });
-}
-
-/// Scrolls a new block to the top of the column. If it follows a console, whose output it explains,
-/// the end of that stays in view, in up to half of the column.
-fn scroll_below_output(block: &HtmlElement) {
-    let console = block
-        .previous_element_sibling()
-        .and_then(|before| before.query_selector(":scope > .transcript").ok()?);
-    if let Some((console, column)) = console.zip(element("main.lesson")) {
-        let top = |element: &Element| element.get_bounding_client_rect().top();
-        let kept = (top(block) - top(&console)).min(f64::from(column.client_height()) / 2.0);
-        block.style().set_property("scroll-margin-top", &format!("{kept:.0}px")).ok();
-    }
-    scroll_to(block, ScrollLogicalPosition::Start);
-}
-
-/// Hook: scrolls the "lesson waits" notice or the error message into view.
-#[hook]
-fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
-    use_effect_with((is_away, error), |_| {
-        let notice = element(".lesson .away, .lesson .trouble");
-        notice.iter().for_each(|notice| scroll_to(notice, ScrollLogicalPosition::Nearest));
-    });
 }

@@ -1,13 +1,12 @@
-//! The bar at the foot of the lesson. It stays in view, so there is always a visible next action.
+//! The button that goes on. It stands in the text, below the steps that it runs.
 
 use yew::prelude::*;
 
 use crate::browser::locale::{t, tn};
 use crate::lab::client::use_lab_client;
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::widgets::read_on::ReadOn;
 
-/// The action that the bar offers.
+/// The next action of the learner.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Next {
     /// Runs these steps, the rest of a block.
@@ -16,17 +15,13 @@ pub enum Next {
     Skip,
     /// Leaves the result of a goal for the lesson's own run.
     Return,
-    /// The primary control is in the current block. The bar scrolls to its end.
+    /// The primary control is in the current block.
     Below(usize, RunnerRequest),
 }
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub next: Next,
-    /// The element that scrolls.
-    pub column: NodeRef,
-    /// The element with the lesson's blocks.
-    pub content: NodeRef,
 }
 
 #[component]
@@ -39,17 +34,14 @@ pub fn NextAction(props: &Props) -> Html {
         }
         Next::Skip => ("skip", t!("Skip ahead \u{2192}"), RequestKind::CatchUp),
         Next::Return => ("primary return", t!("Continue \u{2192}"), RequestKind::BackToLesson),
-        Next::Below(block, _) => {
-            let (column, content) = (props.column.clone(), props.content.clone());
-            return html! { <ReadOn {column} {content} revision={*block} /> };
-        }
+        Next::Below(..) => return Html::default(),
     };
     let onclick = move |_: MouseEvent| match &ask {
         RequestKind::CatchUp | RequestKind::BackToLesson => client.look(ask.clone()),
         _ => client.act_in_lesson(ask.clone()),
     };
     html! {
-        <p class="next-action">
+        <p class="go-on">
             <button id="primary" {class} type="button" {onclick}>{ words }
                 if let Next::Run { steps, .. } = &props.next {
                     <span class="unseen">{ " " }{ steps.join("; ") }</span>

@@ -1,12 +1,15 @@
 //! A script line on the page. A step that only the simulator knows is marked as such, so that
 //! nobody takes `kill 7001` for a shell command.
 
+use hashslot_base::SimDuration;
+use hashslot_lesson::readable::{Format, wait_sentence, workload_sentence};
 use hashslot_message::{Message, message};
 use hashslot_sim::step::{Line, Step};
 use hashslot_view::{EventCategory, EventDescription};
 use yew::prelude::*;
 
 use crate::browser::locale::{node_names, render, t};
+use crate::widgets::prose::mention;
 
 /// Whether a script line is neither a Redis command nor a use of redis-cli.
 pub fn is_simulated(line: &str) -> bool {
@@ -26,7 +29,9 @@ pub fn badge(is_simulated: bool) -> Option<String> {
 
 /// The sentence for a step of the user, with the names that the cards show.
 pub fn own_step(line: &str) -> Message {
-    message!("You: {text}", text = node_names().in_step(line))
+    let in_words = |step: Step| wait_sentence(&step, None).or_else(|| workload_sentence(&step));
+    let sentence = Step::parse(line).ok().and_then(in_words);
+    sentence.unwrap_or_else(|| message!("You: {text}", text = node_names().in_step(line)))
 }
 
 /// The text of an event. A step has its nodes in plain text, so the locale cannot name them.
@@ -47,9 +52,37 @@ pub fn step_row(line: &str) -> Html {
     html! { <code class="prompt" data-simulated={badge(is_simulated(line))}>{ line }</code> }
 }
 
+/// Renders a step of a lesson as a row of a console. A wait is a sentence, which says what it `took`
+/// once it is over.
+pub fn lesson_row(step: &Step, took: Option<SimDuration>) -> Html {
+    match wait_sentence(step, took) {
+        Some(sentence) => html! {
+            <p class="wait" title={step.to_string()}>{ mention::message(&sentence) }</p>
+        },
+        None => step_row(&step.to_string()),
+    }
+}
+
+/// The format of what script lines have printed together. Steps of the simulator print nothing.
+pub fn format_of<'a>(lines: impl IntoIterator<Item = &'a String>) -> Format {
+    let is_silent = |line: &Line| {
+        matches!(line, Line::Step(step)
+            if !matches!(step, Step::Command { .. } | Step::RedisCli(_) | Step::Answer(_)))
+    };
+    let printing = lines.into_iter().filter_map(|line| Line::parse(line).ok());
+    let formats = printing.filter(|line| !is_silent(line)).map(|line| Format::of(&line));
+    formats.reduce(|one, other| if one == other { one } else { Format::Plain }).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_first_step_of_the_sandbox_is_said_in_words() {
+        let said = own_step("$ workload 50/s keys 100").english();
+        assert_eq!(said, "Customers arrive, with 50 requests per second.");
+    }
 
     #[test]
     fn only_lines_that_no_real_terminal_takes_are_marked() {

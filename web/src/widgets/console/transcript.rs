@@ -1,38 +1,38 @@
 //! A `lab` block: its steps as a console. The output of a step appears when the stage has shown it.
 
-use hashslot_lab::decoded_text;
+use std::rc::Rc;
+
+use hashslot_base::SimDuration;
 use hashslot_lesson::format::{Exchange, Lab};
+use hashslot_lesson::readable::{Expected, Format};
+use hashslot_sim::step::Line;
 use yew::prelude::*;
 
-use super::step::step_row;
+use super::reply::Reply;
+use super::step::{lesson_row, step_row};
 use crate::browser::locale::t;
 use crate::lab::StepRecord;
 use crate::lab::client::use_lab_client;
-use crate::lab::model::Action;
+use crate::lab::model::{Action, TerminalInput};
 
 /// The longest line that is easy to read when it wraps in the lesson column, in characters.
 const NARROW_MAX: usize = 90;
 
 /// Renders a `lab` block. If `is_playing`, the first step that is not done is marked as playing.
 pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
-    let find = |exchange: &Exchange| done.iter().find(|done| done.line == exchange.line);
+    let find = |exchange: &Exchange| done.iter().position(|done| done.line == exchange.line);
     let current = lab.exchanges.iter().position(|step| find(step).is_none()).filter(|_| is_playing);
-    let step = |(index, exchange): (usize, &Exchange)| {
-        let (class, printed) = match find(exchange) {
-            Some(done) => ("step done", &done.printed[..]),
-            None if current == Some(index) => ("step playing", &[][..]),
-            None => ("step later", &[][..]),
-        };
-        html! {
-            <div {class}>
-                { step_row(&exchange.action.to_string()) }
-                { output(printed) }
-                if is_wide(printed) {
-                    <WideButton step={exchange.action.to_string()} lines={printed.to_vec()} />
-                }
-            </div>
+    let step = |(index, exchange): (usize, &Exchange)| match find(exchange) {
+        Some(at) => {
+            let began = done[..at].last().map_or(SimDuration::ZERO, |before| before.elapsed);
+            finished_step(exchange, &done[at], began)
+        }
+        None => {
+            let class = if current == Some(index) { "step playing" } else { "step later" };
+            html! { <div {class}>{ row(&exchange.action, None) }</div> }
         }
     };
+
     let console = html! {
         <div class="transcript" role="group" aria-label={t!("Console")}>
             { for lab.exchanges.iter().enumerate().map(step) }
@@ -40,41 +40,54 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
     };
     match lab.is_setup() {
         true => {
-            let summary = html! { <summary>{ t!("Set-up") }</summary> };
+            let summary = html! { <summary class="fold">{ t!("Set-up") }</summary> };
             html! { <details class="setup">{ summary }{ console }</details> }
         }
         false => console,
     }
 }
 
-/// Renders output lines as console text.
-pub fn output(lines: &[String]) -> Html {
-    let Some(last) = lines.last() else { return Html::default() };
-    let class = classes!("output", last.starts_with("(error)").then_some("error"));
-    // Each line is a block, so that its continuation can be indented.
+fn finished_step(exchange: &Exchange, record: &StepRecord, began: SimDuration) -> Html {
+    let (format, lines) = (Format::of(&exchange.action), Rc::new(record.printed.clone()));
+
+    // A wait that has timed out must not claim that its condition came true.
+    let has_failed = lines.last().is_some_and(|line| line.starts_with("(refused)"));
+    let took = (!has_failed).then(|| record.elapsed.saturating_sub(began));
+
+    let is_wide = lines.len() > 1 && lines.iter().any(|line| line.len() > NARROW_MAX);
+    let tools = is_wide.then(|| {
+        html! { <WideButton step={record.step.clone()} lines={lines.clone()} /> }
+    });
     html! {
-        <div {class}>
-            for line in lines { <pre data-decoded={decoded_text(line)}>{ line }</pre> }
+        <div class="step done">
+            { row(&exchange.action, took) }
+            <Reply {lines} {format} expected={Expected::of(exchange)} {tools} />
         </div>
     }
 }
 
-fn is_wide(lines: &[String]) -> bool {
-    lines.len() > 1 && lines.iter().any(|line| line.len() > NARROW_MAX)
+fn row(line: &Line, took: Option<SimDuration>) -> Html {
+    match line {
+        Line::Step(step) => lesson_row(step, took),
+        Line::Ask(_) => step_row(&line.to_string()),
+    }
 }
 
 #[derive(Properties, PartialEq)]
 struct WideProps {
     step: String,
-    lines: Vec<String>,
+    lines: Rc<Vec<String>>,
 }
 
 /// The button that shows a reply in the terminal, as wide as the page.
 #[component]
-fn WideButton(props: &WideProps) -> Html {
-    let client = use_lab_client();
-    let lines = [std::slice::from_ref(&props.step), &props.lines].concat();
-    let onclick = move |_: MouseEvent| client.dispatch(Action::Print(lines.clone()));
+fn WideButton(WideProps { step, lines }: &WideProps) -> Html {
+    let (client, step, lines) = (use_lab_client(), step.clone(), lines.clone());
+    let onclick = move |_: MouseEvent| {
+        let echo = TerminalInput::Echo { lines: vec![step.clone()], printed: lines.to_vec() };
+        client.dispatch(Action::WidenTerminal(true));
+        client.dispatch(Action::Terminal(echo));
+    };
     html! {
         <button class="wide-reply" type="button" {onclick}>{ t!("Show in full width") }</button>
     }

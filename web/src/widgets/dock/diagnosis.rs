@@ -9,7 +9,7 @@ use super::rerun;
 use super::why::event_button;
 use crate::browser::locale::{current, node_names, render, t};
 use crate::lab::client::LabClient;
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::Time;
 
 /// Renders a diagnosis that was made on `branch`. `shown` is the trace position of the displayed
 /// event.
@@ -52,7 +52,7 @@ pub fn view(
             <div class={classes!("finding", tone)} role="status">
                 <h3>
                     { diagnosis.status.render(current()) }
-                    <time>{ format_time(diagnosis.elapsed) }</time>
+                    <Time elapsed={diagnosis.elapsed} />
                 </h3>
                 <p>{ render(&diagnosis.summary()) }</p>
                 { for evidence.into_iter().flatten() }

@@ -15,7 +15,7 @@ use crate::browser::locale::{self, t, tn};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::query::{self, use_answer};
 use crate::lab::{RequestKind, ViewState};
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::Time;
 use crate::widgets::console::step::event_text;
 
 #[derive(Properties, PartialEq)]
@@ -90,7 +90,7 @@ fn rows_of(found: &EventList, here: Option<usize>, client: &LabClient) -> Html {
             <li key={position} class={classes!(is_later.then_some("later"))}>
                 <button type="button" class="told" onclick={on_click}
                     aria-current={(here == Some(position)).then_some("step")}>
-                    <time>{ format_time(entry.elapsed) }</time>
+                    <Time elapsed={entry.elapsed} />
                     <span>{ event_text(entry) }</span>
                 </button>
             </li>

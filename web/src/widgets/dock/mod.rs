@@ -27,6 +27,7 @@ use crate::browser::locale::t;
 use crate::lab::ViewState;
 use crate::lab::model::{Explanation, Tab};
 use crate::lab::polling::live_status;
+use crate::widgets::clock::Origin;
 use beliefs::BeliefsTab;
 use events::EventsTab;
 use slots::SlotsTab;
@@ -52,6 +53,7 @@ pub fn Dock(props: &Props) -> Html {
     };
     let masters = props.masters.max(1);
     let column = if shown.live.is_some() { t!("Cluster") } else { t!("Lesson") };
+    let origin = Origin::of(&shown);
     let content = props.tab.map(|tab| match tab {
         Tab::Events => html! { <EventsTab {shown} /> },
         Tab::Beliefs => html! { <BeliefsTab {shown} ringed={props.ringed.clone()} /> },
@@ -66,7 +68,7 @@ pub fn Dock(props: &Props) -> Html {
             if let (Some(tab), Some(content)) = (props.tab, content) {
                 <div class="dock" id="dock" role="tabpanel" tabindex="-1"
                     aria-labelledby={id_of(Some(tab))}>
-                    { content }
+                    <ContextProvider<Origin> context={origin}>{ content }</ContextProvider<Origin>>
                 </div>
             }
         </aside>

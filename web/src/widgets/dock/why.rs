@@ -14,7 +14,7 @@ use crate::browser::locale::{self, markup, t, tn};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Explanation};
 use crate::lab::{Reason, RequestKind, ViewState};
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::Time;
 use crate::widgets::console::step::event_text;
 
 #[derive(Properties, PartialEq)]
@@ -182,7 +182,7 @@ pub(super) fn event_button(
     html! {
         <button type="button" class="told" onclick={on_click}
             aria-current={(shown == Some(position)).then_some("step")}>
-            <time>{ format_time(entry.elapsed) }</time>
+            <Time elapsed={entry.elapsed} />
             <span>
                 if !lead.is_empty() { <em>{ lead }{ " " }</em> }
                 { event_text(entry) }

@@ -16,7 +16,7 @@ use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::query::{self, use_answer};
 use crate::lab::{RequestKind, ViewState};
 use crate::widgets::client_reports::client_reports;
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::{Time, format_time};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -52,7 +52,7 @@ fn own_writes(writes: &Writes, client: &LabClient) -> Html {
         html! {
             <li key={position} class={class}>
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ format_time(write.elapsed) }</time>
+                    <Time elapsed={write.elapsed} />
                     <span>
                         <code>{ &write.command }</code>
                         <span class="fate">{ outcome }</span>
@@ -158,7 +158,7 @@ fn requests(shown: &ViewState, episodes: &[Episode], client: &LabClient) -> Html
         html! {
             <li class={classes!(episode.is_loss.then_some("lost"))}>
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ format_time(elapsed) }</time>
+                    <Time {elapsed} />
                     <span>{ render(&episode.text) }</span>
                 </button>
             </li>
@@ -187,7 +187,7 @@ fn lost_keys(writes: &Writes, client: &LabClient) -> Html {
         html! {
             <li key={position} class="lost">
                 <button type="button" class="told" onclick={on_click}>
-                    <time>{ format_time(entry.elapsed) }</time>
+                    <Time elapsed={entry.elapsed} />
                     <span>{ render(entry.sentence.message()) }</span>
                 </button>
             </li>

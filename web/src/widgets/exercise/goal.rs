@@ -3,8 +3,9 @@
 //! The card shows the allowed tools and how much of the budget is spent. The lab, not the card,
 //! decides when the goal is reached.
 
-use hashslot_lesson::format::{ConditionKind, Goal, Tool};
+use hashslot_lesson::format::{Goal, Move, Tool};
 use hashslot_lesson::goal::Check;
+use hashslot_lesson::readable::syntax_of;
 use hashslot_message::plural;
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
@@ -14,14 +15,24 @@ use super::prediction::show_answer;
 use crate::browser::dom::scroll_to;
 use crate::browser::locale::{self, gap, markup, t, tn};
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::model::Action;
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::widgets::console::step::step_row;
+use crate::widgets::console::step::{lesson_row, step_row};
 use crate::widgets::prose::{inline_md, prose};
 use crate::widgets::stars;
 
 /// The verbs that the menu of a node offers.
-const MENU_VERBS: [&str; 5] = ["kill", "crash", "pause", "resume", "restart"];
+const MENU_VERBS: [&str; 10] = [
+    "kill",
+    "crash",
+    "pause",
+    "resume",
+    "restart",
+    "cut",
+    "heal",
+    "partition",
+    "isolate",
+    "restore",
+];
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -30,8 +41,10 @@ pub struct Props {
     pub verdict: Option<RunnerRequest>,
     /// The state of the attempt; `None` unless this is the lesson's current block.
     pub attempt: Option<Attempt>,
-    /// Whether the text after the goal speaks of its result.
-    pub has_result_text: bool,
+    /// The text about the result, which the card shows once the goal is reached.
+    pub result_text: Html,
+    /// Whether the stage keeps the learner's result when they go on.
+    pub keeps_result: bool,
     /// Whether presenter mode is on, in which the answer can be shown without an attempt.
     pub is_for_room: bool,
     pub on_do: Callback<RequestKind>,
@@ -79,17 +92,22 @@ pub fn GoalBlock(props: &Props) -> Html {
         false => attempt.map(|attempt| attempt.checks.clone()).unwrap_or_default(),
     };
     let is_won = is_reached && !is_retrying;
+    let is_awaited =
+        !props.is_for_room && open.is_some_and(|attempt| !attempt.is_playing && setback.is_none());
     let note = attempt.filter(|attempt| !attempt.is_playing).and_then(|attempt| attempt.note);
     let note = note.and_then(|note| props.goal.notes.get(note));
     html! {
         <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label={t!("Goal")}
             ref={card}>
-            <div class="task"><span class="kind">{ t!("Your turn") }</span>{ prose(task) }</div>
+            // No button takes the focus, since Enter must neither skip the goal nor show a hint.
+            <div class="task" id={is_awaited.then_some("primary")} tabindex="-1">
+                <span class="kind">{ t!("Your turn") }</span>{ prose(task) }
+            </div>
             { checks(&props.goal, &states) }
             if !is_won {
-                <p>
+                <p class="rules">
                     { tools(&props.goal) }
-                    if let Some(attempt) = attempt.filter(|_| budget.most > 1) {
+                    if let Some(attempt) = attempt.filter(|it| budget.most > 1 && it.has_begun) {
                         <span class="spent" role="status">
                             { gap() }
                             { tn!(budget.most, "{spent} of {count} step used.",
@@ -121,26 +139,24 @@ pub fn GoalBlock(props: &Props) -> Html {
     }
 }
 
-/// Whether the menus of the nodes are enough to reach the goal.
-fn needs_no_typing(goal: &Goal) -> bool {
-    let is_in_menu = |tool: &Tool| match tool {
+/// Whether the menu of a node has one of the goal's tools.
+fn can_click(goal: &Goal) -> bool {
+    goal.tools.iter().any(|tool| match tool {
         Tool::Verb(verb) => MENU_VERBS.contains(&&**verb),
         Tool::Gesture(_) => true,
         Tool::Command(_) => false,
-    };
-    goal.tools.iter().all(is_in_menu)
-        && !goal.wanted.iter().any(|wanted| matches!(wanted.what, ConditionKind::Answer { .. }))
+    })
 }
 
 fn tools(goal: &Goal) -> Html {
     let tool = |(index, tool): (usize, &Tool)| {
         let separator = (index > 0).then(|| locale::current().list_separator());
-        html! { <>{ for separator }<code>{ tool.to_string() }</code></> }
+        html! { <>{ for separator }<code>{ syntax_of(tool) }</code></> }
     };
     let tools: Html = goal.tools.iter().enumerate().map(tool).collect();
-    match needs_no_typing(goal) {
+    match can_click(goal) {
         true => markup!("Click a node, or type {tools}.", tools = tools),
-        false => markup!("You can use {tools}.", tools = tools),
+        false => markup!("Type {tools} below.", tools = tools),
     }
 }
 
@@ -161,7 +177,7 @@ fn setback(attempt: &Attempt) -> Option<String> {
     }
 }
 
-/// Renders the buttons of an open goal. The first one keeps the focus when its purpose changes.
+/// Renders the buttons of an open goal.
 fn buttons(
     props: &Props,
     attempt: &Attempt,
@@ -173,36 +189,34 @@ fn buttons(
         return show_answer(ask(RequestKind::Continue));
     }
     let (client, has_failed) = (client.clone(), setback(attempt).is_some());
-    let (class, words, onclick) = if attempt.is_playing {
-        let skip = Callback::from(move |_| client.look(RequestKind::CatchUp));
-        ("skip", t!("Skip ahead \u{2192}"), skip)
-    } else if has_failed {
-        ("primary again", t!("Begin again"), ask(RequestKind::BackToLesson))
-    } else {
-        let class = if needs_no_typing(&props.goal) { "type" } else { "primary type" };
-        (
-            class,
-            t!("Use the terminal"),
-            Callback::from(move |_| client.dispatch(Action::Connect(None))),
-        )
-    };
+    let on_skip = move |_: MouseEvent| client.look(RequestKind::CatchUp);
     let on_hint = {
         let hints = hints.clone();
         move |_: MouseEvent| hints.set(*hints + 1)
     };
     html! {
         <p class="buttons">
-            <button id="primary" {class} type="button" {onclick}>{ words }</button>
-            if **hints < props.goal.hints.len() {
-                <button class="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
-            }
-            if !attempt.is_playing {
-                <button class="pass" type="button" onclick={ask(RequestKind::PlayOn)}>
-                    { t!("Let time pass") }
+            if attempt.is_playing {
+                <button id="primary" class="skip" type="button" onclick={on_skip}>
+                    { t!("Skip ahead \u{2192}") }
                 </button>
-                if attempt.has_begun && !has_failed { { begin_again(props) } }
-                <button class="give-up" type="button" onclick={ask(RequestKind::Continue)}>
-                    { t!("Give up") }
+            } else {
+                if has_failed {
+                    <button id="primary" class="primary again" type="button"
+                        onclick={ask(RequestKind::BackToLesson)}>{ t!("Begin again") }</button>
+                }
+                if **hints < props.goal.hints.len() {
+                    <button class="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
+                }
+                if !has_failed {
+                    <button class={classes!("pass", attempt.has_begun.then_some("begun"))}
+                        type="button" onclick={ask(RequestKind::PlayOn)}>
+                        { t!("Let time pass") }
+                    </button>
+                    if attempt.has_begun { { begin_again(props) } }
+                }
+                <button class="quiet give-up" type="button" onclick={ask(RequestKind::Continue)}>
+                    { t!(context "exercise": "Skip") }
                 </button>
             }
         </p>
@@ -211,7 +225,9 @@ fn buttons(
 
 fn begin_again(props: &Props) -> Html {
     let on_click = props.on_do.reform(|_: MouseEvent| RequestKind::BackToLesson);
-    html! { <button class="again" type="button" onclick={on_click}>{ t!("Begin again") }</button> }
+    html! {
+        <button class="quiet again" type="button" onclick={on_click}>{ t!("Begin again") }</button>
+    }
 }
 
 /// Renders the goal's result and the button that plays a solution.
@@ -219,11 +235,14 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
     let goal = &props.goal;
     let stars = spent.map(|spent| goal.stars(spent));
     let ask = |ask: RequestKind| props.on_do.reform(move |_: MouseEvent| ask.clone());
-    let go_on = match props.has_result_text && spent.is_some() {
+    let go_on = match props.keeps_result && spent.is_some() {
         true => RequestKind::ContinueWithResult,
         false => RequestKind::Continue,
     };
-    let steps = goal.moves.iter().map(|written| step_row(&written.what.to_string()));
+    let steps = goal.moves.iter().map(|written| match &written.what {
+        Move::Step(step) => lesson_row(step, None),
+        other => step_row(&other.to_string()),
+    });
     html! {
         <div class="verdict" role="status">
             if let (Some(spent), Some(stars)) = (spent, stars) {
@@ -232,15 +251,16 @@ fn verdict(props: &Props, spent: Option<u32>, is_retrying: bool) -> Html {
                     { achievement(spent, is_retrying) }
                     if stars < 3 { { gap() }{ par(goal) } }
                 </p>
+                if !is_retrying { { props.result_text.clone() } }
             } else {
                 <p>{ t!("This is a solution:") }</p>
-                { for steps }
+                <div class="transcript">{ for steps }</div>
             }
             if props.attempt.is_some() {
                 <p class="buttons">
                     <button id="primary" class="primary continue" type="button"
                         onclick={ask(go_on)}>{ t!("Continue") }</button>
-                    <button class="watch" type="button"
+                    <button class="quiet watch" type="button"
                         onclick={ask(RequestKind::WhatIf { option: 0 })}>
                         { t!("Watch a solution") }
                     </button>

@@ -3,14 +3,17 @@
 //! Nothing is marked right beforehand. After a wrong answer the page offers the run in which it
 //! would have been right, or the rule that forbids it.
 
+use std::rc::Rc;
+
 use hashslot_lesson::CounterRun;
-use hashslot_lesson::format::{Choice, ExpectedLine, Predict};
+use hashslot_lesson::format::{Choice, ExpectedLine, Order, Predict};
+use hashslot_lesson::readable::{Expected, Format};
 use yew::prelude::*;
 
 use crate::browser::locale::{gap, markup, t};
 use crate::lab::{RequestKind, RunnerRequest};
-use crate::widgets::console::step::step_row;
-use crate::widgets::console::transcript::output;
+use crate::widgets::console::reply::Reply;
+use crate::widgets::console::step::lesson_row;
 use crate::widgets::prose::{inline_md, prose};
 
 #[derive(Properties, PartialEq)]
@@ -119,7 +122,7 @@ pub fn Prediction(props: &Props) -> Html {
             </fieldset>
             if props.is_current && !has_verdict && !props.is_covered {
                 <details class="typed">
-                    <summary>
+                    <summary class="fold">
                         if props.has_node_options {
                             { t!("Or click a node, or type the reply") }
                         } else {
@@ -218,7 +221,7 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
                 <div class="never">{ why_not(&props.predict.shown(*chosen)) }{ prose(never) }</div>
             }
             if let (Some(choice), Some(run)) = (committed.and(choice), counter) {
-                { counter_run(choice, run, None) }
+                { counter_run(&props.predict, choice, run, None) }
             }
             if props.is_current {
                 <p class="buttons">
@@ -267,8 +270,19 @@ pub fn option_text(predict: &Predict, option: usize, verdict: Option<&RunnerRequ
 pub fn rest_of_reply(predict: &Predict, right: Option<usize>, got: &[String]) -> Html {
     match right.and_then(|option| predict.options.get(option)) {
         Some(choice) if is_whole_reply(choice, got) => Html::default(),
-        Some(_) => html! { <><p class="dim">{ t!("The whole reply:") }</p>{ output(got) }</> },
-        None => output(got),
+        choice => reply(predict, choice, got),
+    }
+}
+
+/// Renders a reply to the step of `predict`. What `choice` does not mention is folded.
+fn reply(predict: &Predict, choice: Option<&Choice>, got: &[String]) -> Html {
+    let expected =
+        choice.map(|choice| Expected { lines: choice.output.clone(), order: Order::Ordered });
+    html! {
+        <div class="transcript">
+            <Reply lines={Rc::new(got.to_vec())} format={Format::of_step(&predict.step)}
+                {expected} />
+        </div>
     }
 }
 
@@ -287,8 +301,13 @@ fn why_not(option: &[String]) -> Html {
 
 /// Renders the counterfactual run, forked at the same time, in which the answer would have been
 /// right. `letter` names the option in a class; `None` stands for the learner's own answer.
-pub fn counter_run(choice: &Choice, run: &CounterRun, letter: Option<&str>) -> Html {
-    let steps = choice.counters.iter().map(|counter| step_row(&counter.step.to_string()));
+pub fn counter_run(
+    predict: &Predict,
+    choice: &Choice,
+    run: &CounterRun,
+    letter: Option<&str>,
+) -> Html {
+    let steps = choice.counters.iter().map(|counter| lesson_row(&counter.step, None));
     let is_repeat = run.came_true && is_whole_reply(choice, &run.got);
     let outcome = match letter {
         _ if !run.came_true => t!("Even then it prints:"),
@@ -302,7 +321,7 @@ pub fn counter_run(choice: &Choice, run: &CounterRun, letter: Option<&str>) -> H
             <p>{ t!("From the same moment, in a separate run, after these steps:") }</p>
             { for steps }
             <p>{ outcome }</p>
-            if !is_repeat { { output(&run.got) } }
+            if !is_repeat { { reply(predict, Some(choice), &run.got) } }
         </div>
     }
 }

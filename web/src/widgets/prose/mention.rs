@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use gloo::events::EventListener;
 use gloo::utils::document;
-use hashslot_base::{Slot, is_word_character, quote_arg, slot_of_key};
+use hashslot_base::{NodeId, Slot, is_word_character, quote_arg, slot_of_key};
 use hashslot_lesson::format::Block;
 use hashslot_message::{Arg, Message, Piece};
 use hashslot_node::spec_of;
@@ -23,11 +23,16 @@ use crate::browser::locale;
 use crate::lab::{Lesson, ViewState};
 use crate::widgets::stage::snapshot;
 
-/// The colour of each port and key that the prose may name.
+/// The colour of each port, key and node id that a text may name.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Palette(Rc<BTreeMap<String, Option<u16>>>);
 
 impl Palette {
+    /// The class that gives `id` the colour of its node, if that node is on the stage.
+    pub fn class_of(&self, id: NodeId) -> Option<&'static str> {
+        self.0.get(&format!("id {id}")).copied().map(hue_class)
+    }
+
     /// The colours of real nodes, by their ports in the replayed lesson.
     pub fn of_observed(cluster: &ObservedCluster) -> Palette {
         let hues = cluster
@@ -49,7 +54,8 @@ pub fn use_palette(lesson: Option<&Arc<Lesson>>, shown: Option<&ViewState>) -> P
     let nodes = columns.entries().map(|entry| (locale::node(entry.port), entry.hue));
     let hue = |slot: Slot| columns.hue(owner_in(&shown.stage.ring, slot)?);
     let keys = keys.iter().map(|(name, slot)| (format!("key {name}"), hue(*slot)));
-    Palette(Rc::new(nodes.chain(keys).collect()))
+    let ids = shown.node_ids.iter().map(|&(id, port)| (format!("id {id}"), columns.hue(port)));
+    Palette(Rc::new(nodes.chain(keys).chain(ids).collect()))
 }
 
 /// The keys that the steps of a lesson use, with their slots.

@@ -22,6 +22,8 @@ pub enum MenuKind {
     /// The list of a node's links.
     Peers(u16),
     Link(u16, u16),
+    /// The machine and the zone that this node is in.
+    Location(u16),
     /// The list of masters that a node can replicate.
     Masters(u16),
     /// The list of machines to which a node can move.
@@ -38,6 +40,7 @@ impl MenuKind {
         | More(port)
         | Peers(port)
         | Link(port, _)
+        | Location(port)
         | Masters(port)
         | Machines(port)
         | Slots(port, _)) = self;
@@ -166,24 +169,32 @@ fn of_process(truth: Option<ProcessStatus>, port: u16) -> Vec<Item> {
     items.into_iter().flatten().collect()
 }
 
-/// The faults of a node's machine and zone. The node's own "Power off" takes its machine.
+/// The items about a node's machine and zone.
 fn of_location(shown: &ViewState, port: u16) -> Vec<Item> {
+    let Some(location) = shown.scene.location(port) else { return Vec::new() };
+    let title = message!("Move to a machine ...");
+    let places = (Activity::of(shown).is_sandbox() || location.machine.is_some())
+        .then(|| item(title, MenuAction::Open(MenuKind::Machines(port))));
+    places.into_iter().chain(faults_of_location(shown, port)).collect()
+}
+
+/// The faults of a node's machine and zone.
+pub fn faults_of_location(shown: &ViewState, port: u16) -> Vec<Item> {
     let Some(location) = shown.scene.location(port) else { return Vec::new() };
     let stage = &shown.stage;
     let is_gone =
         stage.nodes.iter().any(|node| node.port == port && node.truth == ProcessStatus::Gone);
     let is_cut = stage.faults.iter().any(|fault| fault.is_cut && fault.from == port);
-    let title = message!("Move to a machine ...");
-    let places = (Activity::of(shown).is_sandbox() || location.machine.is_some())
-        .then(|| item(title, MenuAction::Open(MenuKind::Machines(port))));
-    let mut items = Vec::from_iter(places);
+    let mut items = Vec::new();
     let is_lost = is_gone || is_cut;
     if let Some(name) = &location.machine {
         let step = |text, verb| line(text, format!("$ {verb} machine {name}"));
-        items.push(match is_lost {
-            true => step(message!("Restore machine {name}", name), "restore"),
-            false => step(message!("Cut off machine {name}", name), "isolate"),
-        });
+        if is_lost {
+            items.push(step(message!("Restore machine {name}", name), "restore"));
+        } else {
+            items.push(step(message!("Power off machine {name}", name), "crash"));
+            items.push(step(message!("Cut off machine {name}", name), "isolate"));
+        }
     }
     if let Some(name) = &location.zone {
         let step = |text, verb| line(text, format!("$ {verb} zone {name}"));

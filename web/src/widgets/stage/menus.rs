@@ -6,6 +6,7 @@
 use std::rc::Rc;
 
 use gloo::utils::document;
+use hashslot_lesson::format::Goal;
 use hashslot_message::{Arg, message};
 use yew::prelude::*;
 
@@ -14,7 +15,7 @@ use super::measure::focus;
 use super::menu::{Menu, card_selector};
 use super::menu_items::{self, Item, MenuAction, MenuKind, item, section};
 use super::offers::{self, Offers};
-use super::{incident_items, node_facts, role_items};
+use super::{goal_items, incident_items, node_facts, role_items};
 use crate::browser::locale::{self, t};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Sheet, TerminalInput, open_incident};
@@ -33,6 +34,9 @@ pub struct Props {
     /// The option of the open prediction that names the node.
     #[prop_or_default]
     pub option: Option<usize>,
+    /// The goal that is open, whose tools come first.
+    #[prop_or_default]
+    pub goal: Option<Goal>,
     pub on_open: Callback<Option<MenuKind>>,
 }
 
@@ -48,7 +52,12 @@ fn of_node(props: &Props, port: u16) -> Vec<Item> {
     } else {
         let common = menu_items::of_node(shown, port).into_iter().filter(|item| item.is_common);
         let more = item(message!("More ..."), MenuAction::Open(MenuKind::More(port)));
-        common.map(|item| Item { is_first: false, ..item }).chain(section(vec![more])).collect()
+        let common: Vec<Item> = common.map(|item| Item { is_first: false, ..item }).collect();
+        match &props.goal {
+            Some(goal) => [goal_items::of_node(goal, shown, port), common, vec![more]].map(section),
+            None => [common, Vec::new(), section(vec![more])],
+        }
+        .concat()
     }
 }
 
@@ -77,6 +86,9 @@ pub fn OpenMenu(props: &Props) -> Html {
             (t!("More about {node}", node), menu_items::less_common(shown, port))
         }
         MenuKind::Machines(_) => (t!("Machine of {node}", node), role_items::places(shown, port)),
+        MenuKind::Location(_) => {
+            (t!("Where {node} runs", node), menu_items::faults_of_location(shown, port))
+        }
         MenuKind::Masters(_) => {
             let items = match open_incident(shown) {
                 Some(incident) => incident_items::of_masters(incident, port),

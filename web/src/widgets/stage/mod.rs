@@ -5,6 +5,7 @@
 mod canvas;
 mod fonts;
 mod gesture_items;
+mod goal_items;
 mod incident_items;
 mod markup;
 mod measure;
@@ -24,6 +25,7 @@ mod slot_drag;
 mod slot_selection;
 mod sprites;
 mod survival;
+mod targets;
 #[cfg(test)]
 mod tests;
 mod toolbar;
@@ -45,7 +47,7 @@ use yew::prelude::*;
 
 use crate::browser::locale::{self, t};
 use crate::lab::client::use_lab_client;
-use crate::lab::model::{Activity, Aliases, Pace, Playback};
+use crate::lab::model::{Activity, Aliases, Pace, Playback, current_goal};
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState, moves};
 use crate::widgets::dock::moment;
@@ -82,6 +84,8 @@ pub struct Props {
     /// The latest redirects of real clients, oldest first.
     pub redirects: Rc<Vec<Redirected>>,
     pub aliases: Aliases,
+    /// Whether the switches of the layers wait in their menu, as in a lesson.
+    pub is_calm: bool,
 }
 
 #[component]
@@ -195,6 +199,17 @@ pub fn StagePanel(props: &Props) -> Html {
     let offers_mesh = can_mesh && (initial.has(Layer::Mesh) || Activity::of(shown).is_sandbox());
     let can_move_slots = offers.as_ref().is_some_and(|offers| offers.can_move_slots)
         || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty();
+    // A level offers its own moves, and nothing else.
+    let on_target = offers.is_none().then(|| {
+        let open = open.setter();
+        Callback::from(move |which| open.set(Some(which)))
+    });
+    let on_ground = on_target.clone().map(|on_target| {
+        let shown = shown.clone();
+        Callback::from(move |click| {
+            targets::location_at(&click, &shown).into_iter().for_each(|it| on_target.emit(it))
+        })
+    });
     let placing = node_drag.on_down.is_some().then_some("placing");
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
@@ -207,7 +222,8 @@ pub fn StagePanel(props: &Props) -> Html {
                     onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
                     onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
                     viewBox={drawing.view_box} role="group" aria-label={drawing.description}
-                    onkeydown={on_arrow_key(layout)}>
+                    onkeydown={on_arrow_key(layout)} onclick={on_ground}>
+                    { for on_target.map(|on_open| targets::links(shown, layout, &on_open)) }
                     { handlers.html(drawing.content) }
                 </svg>
             }
@@ -222,7 +238,8 @@ pub fn StagePanel(props: &Props) -> Html {
             }
             if offers.is_none() {
                 <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
-                    ports={Rc::new(shown.ports.clone())} {on_split} {offers_mesh}>
+                    ports={Rc::new(shown.ports.clone())} {on_split} {offers_mesh}
+                    has_chips={!props.is_calm && !layout.is_narrow()}>
                     { for repairs(layout.is_narrow()) }
                 </Toolbar>
                 <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
@@ -235,6 +252,7 @@ pub fn StagePanel(props: &Props) -> Html {
             }
             if let Some(which) = *open {
                 <OpenMenu {which} shown={shown.clone()} offers={offers.clone()}
+                    goal={current_goal(lesson, shown).cloned()}
                     is_cluster={!lesson.front.cluster.is_standalone}
                     option={question.and_then(|_| shown.lesson.option_naming(which.node()))}
                     on_open={Callback::from(move |which| open.set(which))} />

@@ -28,6 +28,8 @@ pub struct Props {
     pub initial: Layers,
     /// Whether the switch of the mesh is in the toolbar, and not only in the panel.
     pub offers_mesh: bool,
+    /// Whether the first layers have switches beside the menu. A narrow picture has no room for them.
+    pub has_chips: bool,
     pub seen_by: Option<u16>,
     pub traffic: Traffic,
     pub ports: Rc<Vec<u16>>,
@@ -79,8 +81,10 @@ pub fn Toolbar(props: &Props) -> Html {
     };
     html! {
         <div class="layers" role="group" aria-label={t!("What the stage shows")}>
-            <span class="wide" aria-hidden="true">{ t!("Show") }</span>
-            <span class="wide chips">{ for chips.map(toggle) }</span>
+            if props.has_chips {
+                <span aria-hidden="true">{ t!("Show") }</span>
+                <span class="chips">{ for chips.map(toggle) }</span>
+            }
             <details class="menu" id="view">
                 <summary aria-label={t!("More layers and views")}
                     title={t!("More layers and views")}>

@@ -33,6 +33,8 @@ pub struct Props {
     pub forming: Option<AttrValue>,
     pub aliases: Aliases,
     pub motion: Playback,
+    /// Whether the prompt is on the screen already, and so needs no button.
+    pub has_prompt_line: bool,
 }
 
 #[component]
@@ -93,10 +95,12 @@ pub fn StatusLine(props: &Props) -> Html {
             <button id="why" type="button" onclick={on_click} hidden={position.is_none()}>
                 { t!("Why?") }
             </button>
-            <button id="terminal-button" type="button" title={t!("Terminal (`)")}
-                aria-label={t!("Terminal")} onclick={on_terminal}>
-                <span>{ t!("Terminal") }</span>
-            </button>
+            if !props.has_prompt_line {
+                <button id="terminal-button" type="button" title={t!("Terminal (`)")}
+                    aria-label={t!("Terminal")} onclick={on_terminal}>
+                    <span>{ t!("Terminal") }</span>
+                </button>
+            }
         </div>
     }
 }

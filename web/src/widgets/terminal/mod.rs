@@ -1,4 +1,5 @@
 //! The terminal: the foot of the column, for sending commands to the cluster, as with redis-cli.
+//! In a lesson it is one line, and the lesson's text shows the replies as [`OwnLines`].
 //!
 //! A line is parsed here first, so that a syntax error can be shown at its column. Output comes
 //! from the lab and is printed as it arrives. The commands of buttons and menus appear here too.
@@ -9,6 +10,7 @@ mod log;
 mod prompt;
 mod recipients;
 mod screen;
+mod scrollback;
 mod sender;
 mod vocabulary;
 mod word_bar;
@@ -19,6 +21,7 @@ use std::sync::Arc;
 use gloo::utils::document;
 use hashslot_lab::sandbox::RedisCliState;
 use hashslot_lesson::format::CommandForm;
+use hashslot_lesson::readable::syntax_of;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
@@ -28,13 +31,17 @@ use crate::browser::locale::{self, t};
 use crate::browser::media::use_is_narrow;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{
-    Action, Activity, Playback, TerminalInput, TerminalQueue, current_task, open_incident,
+    Action, Activity, Playback, TerminalInput, TerminalQueue, current_goal, current_task,
+    open_incident,
 };
+use crate::lab::perform::run_until_error;
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::Origin;
+use crate::widgets::console::step::format_of;
 use log::Log;
-use prompt::Prompt;
+pub use log::OwnLines;
+use prompt::{Prompt, PromptLine};
 use screen::{Screen, ScreenAction};
 use sender::Sender;
 use vocabulary::Vocabulary;
@@ -49,6 +56,10 @@ pub struct Props {
     pub is_docked: bool,
     /// Whether the user has made it as wide as the page.
     pub is_wide: bool,
+    /// Whether it is the one-line prompt of a lesson.
+    pub is_line: bool,
+    /// The number of previews that the editor has opened. Each starts with an empty terminal.
+    pub previews: u32,
     pub shown: Option<Rc<ViewState>>,
     /// The key of the open lesson. Another lesson has another cluster, so a change empties the
     /// terminal.
@@ -58,10 +69,31 @@ pub struct Props {
     pub queue: TerminalQueue,
 }
 
+#[derive(Properties, PartialEq)]
+pub struct StateProps {
+    pub children: Html,
+}
+
+/// Holds the state of one terminal, for the [`Terminal`] and the [`OwnLines`] among its children.
+#[component]
+pub fn TerminalState(props: &StateProps) -> Html {
+    let screen = use_reducer(Screen::default);
+    html! {
+        <ContextProvider<UseReducerHandle<Screen>> context={screen}>
+            { props.children.clone() }
+        </ContextProvider<UseReducerHandle<Screen>>>
+    }
+}
+
+#[hook]
+fn use_screen() -> UseReducerHandle<Screen> {
+    use_context::<UseReducerHandle<Screen>>().expect("a terminal lies in its state")
+}
+
 #[component]
 pub fn Terminal(props: &Props) -> Html {
     let client = use_lab_client();
-    let screen = use_reducer(Screen::default);
+    let screen = use_screen();
     let field = use_node_ref();
     let commands = offered_commands(props);
     // On a phone, the keyboard would cover the words of a task, or the reply to a menu's command.
@@ -71,13 +103,16 @@ pub fn Terminal(props: &Props) -> Html {
     use_focus(props.is_open, &target);
     {
         let dispatch = screen.dispatcher();
-        use_effect_with(props.lesson.clone(), move |_| dispatch.dispatch(ScreenAction::Reset));
+        let text = (props.lesson.clone(), props.previews);
+        use_effect_with(text, move |_| dispatch.dispatch(ScreenAction::Reset));
     }
     use_task(props, commands, &screen, &client);
+    use_picture_client(props, &screen);
     use_queue(&props.queue, &screen, &target, &client);
     use_incident_transcript(props, &screen);
     use_sandbox_log(props, &screen);
-    let Some(shown) = props.shown.as_ref().filter(|_| props.is_open || props.is_docked) else {
+    let is_visible = props.is_open || props.is_docked || props.is_line;
+    let Some(shown) = props.shown.as_ref().filter(|_| is_visible) else {
         return Html::default();
     };
     let vocabulary = Rc::new(Vocabulary::of(shown, commands));
@@ -90,6 +125,29 @@ pub fn Terminal(props: &Props) -> Html {
             focus(&target);
         }
     });
+    let prompt = |line: Option<PromptLine>| {
+        html! {
+            <Prompt screen={screen.clone()} vocabulary={vocabulary.clone()} field={field.clone()}
+                usual={screen.sender.prompt(shown)} {line}
+                is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
+                redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
+        }
+    };
+    if props.is_line {
+        let line = PromptLine {
+            name: screen.sender.short_name(shown),
+            chooser: recipients::list(shown, &screen.sender, &on_sender),
+            example: example(props.source.as_deref(), shown),
+        };
+        let class = classes!("terminal", "line", is_at_goal(shown).then_some("awaited"));
+        return html! {
+            <section key="line" {class} id="terminal" aria-label={t!("Terminal")}>
+                { prompt(Some(line)) }
+                { width_button(false, &client) }
+            </section>
+        };
+    }
+
     let on_close = {
         let client = client.clone();
         move |_: MouseEvent| client.dispatch(Action::ToggleTerminal)
@@ -111,10 +169,8 @@ pub fn Terminal(props: &Props) -> Html {
                 <button class="close" type="button" aria-label={t!("Close the terminal")}
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
-            <Log rows={screen.rows.clone()} field={field.clone()} {placeholder} />
-            <Prompt screen={screen.clone()} {vocabulary} {field} usual={screen.sender.prompt(shown)}
-                is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
-                redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
+            <Log rows={screen.scrollback.rows().to_vec()} field={field.clone()} {placeholder} />
+            { prompt(None) }
             if !Activity::of(shown).is_level() {
                 <p class={classes!("aside", is_past.then_some("past"))}>
                     { effect_note(shown, is_past) }
@@ -122,6 +178,30 @@ pub fn Terminal(props: &Props) -> Html {
             }
         </section>
     }
+}
+
+/// The text in the empty prompt of a lesson: at a goal, the syntax of its first tool.
+fn example(lesson: Option<&Lesson>, shown: &ViewState) -> String {
+    let tool = lesson.and_then(|lesson| current_goal(lesson, shown)?.tools.first());
+    tool.map_or_else(|| t!("Type a command"), syntax_of)
+}
+
+/// Hook: in a lesson, keeps the prompt at the node that the picture's client is at.
+#[hook]
+fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
+    let shown = props.shown.as_deref().filter(|_| props.is_line);
+    let block = props.shown.as_ref().map(|shown| (props.lesson.clone(), shown.lesson.block));
+    let (mover, follower) = (screen.dispatcher(), screen.dispatcher());
+    let is_line = props.is_line;
+
+    use_effect_with(block.clone(), move |_| {
+        if is_line {
+            mover.dispatch(ScreenAction::MoveOn);
+        }
+    });
+    use_effect_with((block, shown.map(Sender::in_picture)), move |(_, sender)| {
+        sender.iter().for_each(|it| follower.dispatch(ScreenAction::FollowPicture(it.clone())));
+    });
 }
 
 fn width_button(is_wide: bool, client: &LabClient) -> Html {
@@ -136,7 +216,13 @@ fn width_button(is_wide: bool, client: &LabClient) -> Html {
 }
 
 /// Gives the focus to the input field, if a terminal is in view. Returns whether it has it.
-pub fn take_focus() -> bool {
+///
+/// The prompt of a lesson is always in view, so it leaves shortcuts alone until a goal is open.
+pub fn take_focus(is_shortcut: bool) -> bool {
+    if is_shortcut && element("#terminal.line:not(.awaited)").is_some() {
+        return false;
+    }
+
     // A field that is hidden, or behind a dialog, refuses the focus.
     element("#terminal-line").is_some_and(|field| field.focus().is_ok()) && has_focus()
 }
@@ -228,20 +314,24 @@ fn carry_out(
         }
         TerminalInput::Run { node, lines } => {
             connect(node);
-            for line in lines {
-                // Each line is printed with its reply, so that the replies stay apart.
-                let screen = screen.dispatcher();
-                client.run_line(line.clone(), move |answer| {
-                    screen.dispatch(ScreenAction::Echo(line));
-                    screen.dispatch(ScreenAction::Response(answer));
-                });
-            }
+            // Each line is printed with its reply, so that the replies stay apart.
+            let screen = screen.dispatcher();
+            let on_output = Callback::from(move |(line, output)| {
+                screen.dispatch(ScreenAction::Echo(line));
+                screen.dispatch(ScreenAction::Response(output));
+            });
+            run_until_error(client, lines.into(), on_output);
+        }
+        TerminalInput::Insert(word) => {
+            screen.dispatch(ScreenAction::Insert(word));
+            focus(field);
         }
         TerminalInput::Echo { lines, printed } => {
+            let format = format_of(&lines);
             lines.into_iter().for_each(|line| screen.dispatch(ScreenAction::Echo(line)));
-            screen.dispatch(ScreenAction::Print(printed));
+            screen.dispatch(ScreenAction::Print(printed, format));
         }
-        TerminalInput::Print(lines) => screen.dispatch(ScreenAction::Print(lines)),
+        TerminalInput::Print(lines, format) => screen.dispatch(ScreenAction::Print(lines, format)),
     }
 }
 
@@ -258,7 +348,7 @@ fn use_incident_transcript(props: &Props, screen: &UseReducerHandle<Screen>) {
         screen.dispatch(ScreenAction::SetSender(Sender::Follow));
         for typed in &incident.transcript {
             screen.dispatch(ScreenAction::Echo(typed.line.clone()));
-            screen.dispatch(ScreenAction::Print(typed.printed.clone()));
+            screen.dispatch(ScreenAction::Print(typed.printed.clone(), format_of([&typed.line])));
         }
     });
 }
@@ -304,8 +394,8 @@ fn effect_note(shown: &ViewState, is_past: bool) -> String {
     };
     let moment = is_past.then(|| {
         t!(
-            "Your line acts at the moment that is shown, +{time}.",
-            time = format_time(shown.elapsed)
+            "Your line acts at the moment that is shown, {time}.",
+            time = Origin::of(shown).read(shown.elapsed)
         )
     });
     locale::sentences(moment.into_iter().chain([run]))

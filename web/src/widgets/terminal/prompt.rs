@@ -10,10 +10,12 @@ use wasm_bindgen::JsCast;
 use web_sys::{ClipboardEvent, Element, HtmlInputElement, KeyboardEvent};
 use yew::prelude::*;
 
-use super::screen::{InputError, Screen, ScreenAction, script_line};
+use super::log::error_view;
+use super::screen::{Screen, ScreenAction, script_line};
 use super::sender::{self, Sender};
 use super::vocabulary::Vocabulary;
 use super::word_bar::WordBar;
+use crate::browser::dom::{element, focus_in_place};
 use crate::browser::locale::{markup, t};
 use crate::lab::client::{LabClient, Printed, use_lab_client};
 use crate::lab::model::Action;
@@ -28,6 +30,20 @@ pub struct Props {
     pub redis_cli: RedisCliState,
     /// Whether time runs and the nodes do not agree yet.
     pub is_settling: bool,
+    /// The parts of the prompt of a lesson, which is one line and nothing else.
+    #[prop_or_default]
+    pub line: Option<PromptLine>,
+}
+
+/// What the one-line prompt has in place of the panel's header and words.
+#[derive(Clone, PartialEq)]
+pub struct PromptLine {
+    /// The short name of the sender.
+    pub name: String,
+    /// The list that chooses the sender.
+    pub chooser: Html,
+    /// The text in the empty field.
+    pub example: String,
 }
 
 /// The longest time that a pasted line waits for the nodes to agree, as a reader of a guide would.
@@ -98,6 +114,7 @@ pub fn Prompt(props: &Props) -> Html {
             }
         }
     };
+    let is_line = props.line.is_some();
     let on_key = {
         let (screen, prompt) = (screen.clone(), prompt.clone());
         let (vocabulary, on_send) = (props.vocabulary.clone(), on_send.clone());
@@ -120,6 +137,11 @@ pub fn Prompt(props: &Props) -> Html {
                     event.prevent_default();
                     return client.dispatch(Action::ToggleTerminal);
                 }
+                // The keys then control playback again.
+                ("Escape", _) if is_line => {
+                    element("main").inspect(focus_in_place);
+                    return;
+                }
                 ("Enter", _) => {
                     event.prevent_default();
                     return on_send.emit(());
@@ -131,14 +153,23 @@ pub fn Prompt(props: &Props) -> Html {
         }
     };
     let hint = screen.sender.hint(&screen.typed);
+    let label = match &props.line {
+        Some(line) if prompt == props.usual => &line.name,
+        _ => &prompt,
+    };
     html! {
         <>
-            if let Some(mistake) = &screen.mistake { { error_view(mistake) } }
+            if let Some(mistake) = screen.mistake.as_ref().filter(|_| !is_line) {
+                { error_view(mistake) }
+            }
             if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
                 <p class="queued" role="status">{ queued_note(line, work.is_some()) }</p>
             }
             <div class="entry">
-                <label for="terminal-line">{ &prompt }</label>
+                <div class="sender">
+                    <label for="terminal-line">{ label }</label>
+                    { for props.line.as_ref().map(|line| line.chooser.clone()) }
+                </div>
                 <div class="field">
                     <span class="ghost" aria-hidden="true">
                         <span>{ &screen.typed }</span>{ hint.clone() }
@@ -146,6 +177,7 @@ pub fn Prompt(props: &Props) -> Html {
                     <input type="text" id="terminal-line" ref={props.field.clone()}
                         value={screen.typed.clone()} oninput={on_text} onkeydown={on_key}
                         onpaste={on_paste}
+                        placeholder={props.line.as_ref().map(|line| line.example.clone())}
                         aria-describedby="terminal-hint"
                         aria-invalid={screen.mistake.is_some().to_string()}
                         autocapitalize="off" autocomplete="off" autocorrect="off"
@@ -153,8 +185,10 @@ pub fn Prompt(props: &Props) -> Html {
                     <span id="terminal-hint" class="unseen">{ hint }</span>
                 </div>
             </div>
-            <WordBar screen={screen.clone()} vocabulary={props.vocabulary.clone()} {is_asking}
-                {on_send} />
+            if !is_line {
+                <WordBar screen={screen.clone()} vocabulary={props.vocabulary.clone()} {is_asking}
+                    {on_send} />
+            }
         </>
     }
 }
@@ -175,17 +209,6 @@ fn queued_note(line: &str, is_redis_cli_busy: bool) -> Html {
     match is_redis_cli_busy {
         true => markup!("Waits until redis-cli is ready: {line}", line = line),
         false => markup!("Waits until the nodes agree: {line}", line = line),
-    }
-}
-
-fn error_view(mistake: &InputError) -> Html {
-    html! {
-        <div class="mistake" role="alert">
-            if let Some((line, marks)) = &mistake.place {
-                <pre>{ line }{ "\n" }{ marks }</pre>
-            }
-            <p>{ &mistake.message }</p>
-        </div>
     }
 }
 

@@ -6,6 +6,7 @@ use hashslot_view::Actor;
 use yew::prelude::*;
 
 use super::sender::Sender;
+use crate::browser::dom::selected_value;
 use crate::browser::locale::{self, t};
 use crate::lab::ViewState;
 
@@ -29,13 +30,8 @@ pub fn named_by(task: &Task) -> Option<u16> {
     }
 }
 
-/// Renders a button for each recipient. A task offers those of its `commands`.
-pub fn buttons(
-    shown: &ViewState,
-    commands: &[CommandForm],
-    current: &Sender,
-    on_choose: &Callback<Sender>,
-) -> Html {
+/// The recipients, each with its label. A task offers those of its `commands`.
+fn choices(shown: &ViewState, commands: &[CommandForm], current: &Sender) -> Vec<(Sender, String)> {
     let groups = [(Sender::All, t!("all servers")), (Sender::Follow, t!("cluster"))];
     let is_offered = |sender: &Sender| match commands {
         [] => *sender == Sender::Follow,
@@ -56,6 +52,40 @@ pub fn buttons(
     };
     let clients = shown.client_actors.iter().filter_map(named);
 
+    groups.chain(nodes).chain(clients).collect()
+}
+
+/// Renders the recipients as a list, for a prompt of one line.
+pub fn list(shown: &ViewState, current: &Sender, on_choose: &Callback<Sender>) -> Html {
+    let choices = choices(shown, &[], current);
+    let options: Html = choices
+        .iter()
+        .map(|(sender, text)| {
+            html! { <option value={sender.value()} selected={sender == current}>{ text }</option> }
+        })
+        .collect();
+
+    let on_choose = on_choose.clone();
+    let onchange = move |event: Event| {
+        let value = selected_value(&event);
+        let chosen = choices.iter().find(|(sender, _)| Some(sender.value()) == value);
+        chosen.inspect(|(sender, _)| on_choose.emit(sender.clone()));
+    };
+    // A list ignores `selected` once the user has changed it, so each sender gets a new list.
+    html! {
+        <select key={current.value()} id="recipient" aria-label={t!("Send to")} {onchange}>
+            { options }
+        </select>
+    }
+}
+
+/// Renders a button for each recipient.
+pub fn buttons(
+    shown: &ViewState,
+    commands: &[CommandForm],
+    current: &Sender,
+    on_choose: &Callback<Sender>,
+) -> Html {
     let button = |(sender, text): (Sender, String)| {
         let (value, is_chosen) = (sender.value(), sender == *current);
         html! {
@@ -66,7 +96,7 @@ pub fn buttons(
     html! {
         <div id="recipients" role="group" aria-label={t!("Send to")}>
             <span aria-hidden="true">{ t!(context "recipient": "To") }</span>
-            { for groups.chain(nodes).chain(clients).map(button) }
+            { for choices(shown, commands, current).into_iter().map(button) }
         </div>
     }
 }

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use hashslot_base::SimDuration;
 use hashslot_lab::sandbox::LogEntry;
 use hashslot_lab::shell_line;
+use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader;
 use hashslot_node::Config;
 use hashslot_sim::step::Line;
@@ -13,33 +14,14 @@ use yew::prelude::*;
 
 use super::completion::Completion;
 use super::history::History;
+use super::scrollback::{Content, Scrollback};
 use super::sender::{Sender, help};
 use super::vocabulary::Vocabulary;
 use crate::browser::locale::{node_names, render, t};
 use crate::lab::ViewState;
 use crate::lab::client::Printed;
 use crate::lab::query::Answer;
-use crate::widgets::console::step::is_simulated;
-
-/// The maximum number of scrollback lines.
-const LINES_MAX: usize = 1_000;
-
-/// A line of the scrollback.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Row {
-    /// A sequence number, used as the row's Yew key.
-    pub number: usize,
-    pub prompt: Option<String>,
-    pub text: AttrValue,
-    /// Whether the row is a step of the simulator.
-    pub is_simulated: bool,
-}
-
-impl Row {
-    fn is_output(&self) -> bool {
-        self.prompt.is_none()
-    }
-}
+use crate::widgets::console::step::{format_of, is_simulated};
 
 /// An error in an entered line.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,7 +33,9 @@ pub struct InputError {
 
 #[derive(Clone, Default, PartialEq)]
 pub struct Screen {
-    pub rows: Vec<Row>,
+    pub scrollback: Scrollback,
+    /// The number of the first row since the lesson has moved on.
+    pub first_recent: usize,
     pub typed: AttrValue,
     pub sender: Sender,
     /// Pasted lines that have not run yet.
@@ -66,14 +50,21 @@ pub struct Screen {
     last_step: Option<SimDuration>,
     /// The last script line. It decides whether a number in the output can be a node.
     last_line: String,
-    count: usize,
+    /// Whether the user or a task has chosen the sender. If not, it follows the picture.
+    is_sender_chosen: bool,
     history: History,
     completion: Option<Completion>,
 }
 
 pub enum ScreenAction {
     Type(String),
+    /// Adds a word to the input.
+    Insert(String),
     SetSender(Sender),
+    /// The client in the picture is this sender now.
+    FollowPicture(Sender),
+    /// The lesson has moved on to another block.
+    MoveOn,
     Complete(Rc<Vocabulary>),
     Older,
     Newer,
@@ -101,8 +92,8 @@ pub enum ScreenAction {
     /// An unfinished shell command was entered. Holds the prompt and the call so far.
     Continue(String, String),
     Response(Answer<Printed>),
-    /// Lines were printed while time passed.
-    Print(Vec<String>),
+    /// Output has arrived apart from a response, for example while time passed.
+    Print(Vec<String>, Format),
     /// The log of the sandbox has changed: prints its new steps, or all of them after a rewind.
     Follow(Vec<LogEntry>),
     /// Another lesson was opened: drops all but the history of the input.
@@ -122,8 +113,21 @@ impl Reducible for Screen {
                 screen.typed = text.into();
                 screen.mistake = None;
             }
+            ScreenAction::Insert(word) => {
+                let gap =
+                    if screen.typed.is_empty() || screen.typed.ends_with(' ') { "" } else { " " };
+                screen.typed = format!("{}{gap}{word}", screen.typed).into();
+            }
+            ScreenAction::FollowPicture(_) if screen.is_sender_chosen => {}
+            ScreenAction::FollowPicture(sender) => screen.sender = sender,
+            ScreenAction::MoveOn => {
+                screen.first_recent = screen.scrollback.next_number();
+                screen.is_sender_chosen = false;
+                screen.mistake = None;
+            }
             ScreenAction::SetSender(sender) => {
                 screen.sender = sender;
+                screen.is_sender_chosen = true;
                 screen.mistake = None;
             }
             ScreenAction::Complete(vocabulary) => screen.complete(&vocabulary),
@@ -153,16 +157,16 @@ impl Reducible for Screen {
             ScreenAction::Cancel(prompt) => {
                 screen.pasted.clear();
                 screen.continued.clear();
-                screen.push(Some(prompt), format!("{}^C", self.typed));
+                screen.push_entered(prompt, format!("{}^C", self.typed));
                 screen.typed = AttrValue::default();
                 screen.mistake = None;
             }
             ScreenAction::Clear => {
-                screen.rows.clear();
+                screen.scrollback.clear();
                 screen.typed = AttrValue::default();
             }
-            ScreenAction::ClearLog => screen.rows.clear(),
-            ScreenAction::Blank(prompt) => screen.push(Some(prompt), ""),
+            ScreenAction::ClearLog => screen.scrollback.clear(),
+            ScreenAction::Blank(prompt) => screen.push_entered(prompt, ""),
             ScreenAction::Enter(prompt) => {
                 screen.enter(prompt);
                 screen.is_waiting = true;
@@ -170,7 +174,7 @@ impl Reducible for Screen {
             ScreenAction::Echo(line) => screen.echo_step(&line),
             ScreenAction::Help(prompt, name) => {
                 screen.enter(prompt);
-                help(&name).into_iter().for_each(|line| screen.push(None, line));
+                screen.scrollback.extend(help(&name), Format::Plain);
             }
             ScreenAction::Invalid(prompt, mistake) => {
                 screen.enter(prompt);
@@ -180,15 +184,13 @@ impl Reducible for Screen {
                 screen.enter(prompt);
                 screen.continued = call;
             }
-            ScreenAction::Print(lines) => {
-                let shown = lines.len().saturating_sub(LINES_MAX);
-                screen.print(&lines[shown..]);
-            }
+            ScreenAction::Print(lines, format) => screen.print(&lines, format),
             ScreenAction::Response(answer) => screen.on_response(answer),
             ScreenAction::Follow(log) => screen.follow(&log),
             ScreenAction::Reset => {
-                screen =
-                    Screen { count: screen.count, history: screen.history, ..Screen::default() }
+                screen.scrollback.clear();
+                let Screen { scrollback, history, .. } = screen;
+                screen = Screen { scrollback, history, ..Screen::default() };
             }
         }
         Rc::new(screen)
@@ -196,30 +198,29 @@ impl Reducible for Screen {
 }
 
 impl Screen {
-    fn push(&mut self, prompt: Option<String>, text: impl Into<AttrValue>) {
+    fn push_entered(&mut self, prompt: String, text: impl Into<AttrValue>) {
         let text: AttrValue = text.into();
-        let is_simulated = prompt.as_deref() == Some("$") && is_for_simulator(&format!("$ {text}"));
-        self.rows.push(Row { number: self.count, prompt, text, is_simulated });
-        self.count += 1;
-        if self.rows.len() > LINES_MAX {
-            // Output goes first, so that a long reshard does not erase the commands before it.
-            let oldest_output = self.rows[..LINES_MAX / 2].iter().position(Row::is_output);
-            self.rows.remove(oldest_output.unwrap_or(0));
-        }
+        let is_simulated = prompt == "$" && is_for_simulator(&format!("$ {text}"));
+        self.scrollback.push(Content::Entered { prompt: prompt.into(), text, is_simulated });
+    }
+
+    /// Prints a line of our own, apart from the reply, so that Copy does not take it along.
+    fn push_note(&mut self, note: String) {
+        self.scrollback.push(Content::Output { lines: vec![note].into(), format: Format::Plain });
     }
 
     fn push_hint(&mut self, note: &str) {
-        self.push(None, t!("(hint) {note}", note));
+        self.push_note(t!("(hint) {note}", note));
     }
 
     /// Prints output of the lab, with the names and addresses that the cards show.
-    fn print(&mut self, printed: &[String]) {
+    fn print(&mut self, printed: &[String], format: Format) {
         if printed.is_empty() {
             return;
         }
         // An address can span two lines, and so can one entry.
         let output = node_names().in_output(&self.last_line, &printed.join("\n"));
-        output.split('\n').for_each(|line| self.push(None, line.to_owned()));
+        self.scrollback.extend(output.split('\n').map(str::to_owned).collect(), format);
     }
 
     /// Prints a script line that the user has not typed, as they would type it.
@@ -230,13 +231,13 @@ impl Screen {
 
     fn echo(&mut self, line: &str) {
         let (prompt, rest) = line.split_once(' ').unwrap_or((line, ""));
-        self.push(Some(prompt.to_owned()), rest.to_owned());
+        self.push_entered(prompt.to_owned(), rest.to_owned());
     }
 
     fn follow(&mut self, log: &[LogEntry]) {
         let known = log.iter().position(|entry| Some(entry.elapsed) == self.last_step);
         if known.is_none() && self.last_step.is_some() {
-            self.rows.clear();
+            self.scrollback.clear();
         }
         for entry in &log[known.map_or(0, |last| last + 1)..] {
             self.echo_step(&entry.step);
@@ -244,8 +245,8 @@ impl Screen {
             let command = entry.real_command.as_ref().filter(|_| node_names().is_empty());
             let command = command.map(|command| format!("# {command}"));
             let gap = (entry.omitted > 0).then(|| "\u{2026}".to_owned());
-            command.into_iter().chain(gap).for_each(|line| self.push(None, line));
-            self.print(&entry.printed);
+            command.into_iter().chain(gap).for_each(|line| self.push_note(line));
+            self.print(&entry.printed, format_of([&entry.step]));
         }
         self.last_step = log.last().map(|entry| entry.elapsed);
     }
@@ -258,8 +259,8 @@ impl Screen {
             // After the prompt of a server, a step would pass for a Redis command.
             _ if is_for_simulator(&step) => self.echo(&step),
             // The line's own prompt says who sends it.
-            Some((sender, command)) => self.push(Some(sender.to_owned()), command.to_owned()),
-            None => self.push(Some(prompt), line),
+            Some((sender, command)) => self.push_entered(sender.to_owned(), command.to_owned()),
+            None => self.push_entered(prompt, line),
         }
         self.last_line = node_names().resolve(&step).unwrap_or(step);
         self.continued.clear();
@@ -270,7 +271,7 @@ impl Screen {
     fn show_error(&mut self, mistake: InputError) {
         self.mistake = Some(mistake);
         for line in std::mem::take(&mut self.pasted) {
-            self.push(None, t!("(not run) {line}", line));
+            self.push_note(t!("(not run) {line}", line));
         }
     }
 
@@ -286,22 +287,41 @@ impl Screen {
 
     fn on_response(&mut self, answer: Answer<Printed>) {
         self.is_waiting = false;
-        match answer {
-            Ok(Printed { lines: printed, shown }) => {
-                self.last_step = last_step(&shown);
-                self.print(&printed);
-                if printed.last().is_some_and(|line| line.starts_with("Could not connect")) {
-                    let note = t!("This node does not answer. Choose another one above, or \
-                         start the line with its port, as in: 7000> PING");
-                    self.push_hint(&note);
-                }
-                let typed = self.rows.iter().rfind(|row| row.prompt.is_some());
-                if let Some(note) = typed.and_then(|row| Config::note_on_line(&row.text)) {
-                    self.push_hint(&note);
-                }
-            }
-            Err(hint) => self.show_error(InputError { message: hint, place: None }),
+        let Printed { lines, shown } = match answer {
+            Ok(printed) => printed,
+            Err(message) => return self.show_error(InputError { message, place: None }),
+        };
+        self.last_step = last_step(&shown);
+        self.print(&lines, shown.output_format);
+
+        let last = lines.last().filter(|line| shown.output_format.is_error(line));
+        if last.is_some_and(|line| line.starts_with("Could not connect")) {
+            self.push_hint(&t!(
+                "This node does not answer. Choose another one, or start the line \
+                                with its port, as in: 7000> PING"
+            ));
         }
+
+        // Nobody has told this user that the lesson has left them at a plain client.
+        let is_plain = !self.is_sender_chosen && matches!(self.sender, Sender::Node(_));
+        let is_at_prompt = self.last_entered().is_some_and(|(prompt, _)| prompt.contains(':'));
+        if is_plain && is_at_prompt && last.is_some_and(|line| line.starts_with("(error) MOVED")) {
+            self.push_hint(&t!(
+                "To follow redirects, choose \u{201c}cluster\u{201d} at the prompt."
+            ));
+        }
+
+        if let Some(note) = self.last_entered().and_then(|(_, text)| Config::note_on_line(text)) {
+            self.push_hint(&note);
+        }
+    }
+
+    /// The prompt and the text of the last entered line.
+    fn last_entered(&self) -> Option<(&str, &str)> {
+        self.scrollback.rows().iter().rev().find_map(|row| match &row.content {
+            Content::Entered { prompt, text, .. } => Some((prompt.as_str(), text.as_str())),
+            Content::Output { .. } => None,
+        })
     }
 }
 
@@ -348,7 +368,12 @@ mod tests {
     }
 
     fn texts(screen: &Screen) -> Vec<&str> {
-        screen.rows.iter().map(|row| row.text.as_str()).collect()
+        let rows = screen.scrollback.rows().iter();
+        rows.flat_map(|row| match &row.content {
+            Content::Entered { text, .. } => vec![text.as_str()],
+            Content::Output { lines, .. } => lines.iter().map(String::as_str).collect(),
+        })
+        .collect()
     }
 
     #[test]
@@ -412,12 +437,13 @@ mod tests {
     }
 
     #[test]
-    fn old_output_is_dropped_before_old_commands() {
-        let mut screen = Screen::default();
-        screen.echo("$ first");
-        (0..LINES_MAX + 5).for_each(|number| screen.push(None, number.to_string()));
-        assert_eq!((screen.rows.len(), &texts(&screen)[..2]), (LINES_MAX, &["first", "6"][..]));
-        (0..LINES_MAX).for_each(|_| screen.echo("$ later"));
-        assert_eq!((screen.rows.len(), texts(&screen)[0]), (LINES_MAX, "later"));
+    fn the_sender_follows_the_picture_unless_the_user_has_chosen_one_in_this_block() {
+        let follow = || ScreenAction::FollowPicture(Sender::Node(7000));
+        let chosen = [ScreenAction::SetSender(Sender::Node(7004)), follow()];
+        let screen = chosen.into_iter().fold(Rc::default(), after);
+        assert_eq!(screen.sender, Sender::Node(7004));
+
+        let screen = [ScreenAction::MoveOn, follow()].into_iter().fold(screen, after);
+        assert_eq!(screen.sender, Sender::Node(7000));
     }
 }

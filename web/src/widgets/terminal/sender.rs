@@ -3,10 +3,12 @@
 
 use hashslot_lab::shell_line;
 use hashslot_lesson::reader::Addressee;
+use hashslot_message::Arg;
 use hashslot_sim::prompt;
 use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{Line, Step};
 use hashslot_view::help::{of_command, of_verb};
+use hashslot_view::scene::ClientRole;
 use hashslot_view::typing::{command_usage, verb_usage};
 
 use super::completion::words_of;
@@ -45,6 +47,25 @@ impl Sender {
             };
             Sender::Node(shown.ports.iter().copied().find(is_there).unwrap_or(options.server.port))
         })
+    }
+
+    /// The sender that the client's card in the picture stands for.
+    pub fn in_picture(shown: &ViewState) -> Sender {
+        let card = shown.scene.clients.iter().find(|card| card.role == ClientRole::Prompt);
+        match card.and_then(|card| card.node) {
+            Some(port) if port != shown.cli_at => Sender::Node(port),
+            _ => Sender::Follow,
+        }
+    }
+
+    /// The name of the sender on a prompt of one line.
+    pub fn short_name(&self, shown: &ViewState) -> String {
+        match self {
+            Sender::Follow => t!("cluster, at {node}", node = Arg::Node(shown.cli_at)),
+            Sender::Node(port) => locale::node(*port),
+            Sender::All => t!("all servers"),
+            Sender::Named(name) => name.clone(),
+        }
     }
 
     /// The value of `data-sender` on this sender's button.
@@ -157,7 +178,7 @@ pub fn help(name: &str) -> Vec<String> {
     let name = name.trim().trim_start_matches("$ ");
     if name.is_empty() {
         return vec![
-            t!("Type a Redis command, as in redis-cli. Choose its recipient above."),
+            t!("Type a Redis command, as in redis-cli. Choose its recipient at the prompt."),
             t!("A command to the cluster follows redirects; one to a server shows them as errors."),
             t!("With $ you change the world: stop 7001, cut 7000 <-> 7001, run 5s, workload \
                 50/s ..."),

@@ -20,33 +20,37 @@ pub struct Props {
     pub on_move: Callback<Control>,
 }
 
+/// The menu of the runs, on the timeline.
 #[component]
-pub fn Lanes(props: &Props) -> Html {
-    let lanes = &props.shown.lanes;
-    let longest = lanes.iter().map(|lane| lane.until.micros()).max().unwrap_or(1).max(1);
-    let own = match Activity::of(&props.shown) {
-        _ if props.shown.live.is_some() => t!("live"),
+pub fn Lanes(Props { shown, on_move }: &Props) -> Html {
+    let name = match shown.branch() {
+        Some(lane) => render(&lane.label),
+        None => tn!(shown.lanes.len(), "{count} run", "{count} runs"),
+    };
+    html! {
+        <details class="lanes menu">
+            <summary title={t!("Choose a run")}>{ name }</summary>
+            <div class="panel" role="group" aria-label={t!("Runs")}>{ rows(shown, on_move) }</div>
+        </details>
+    }
+}
+
+/// Renders one row for each run, as the contents of a menu.
+pub fn rows(shown: &ViewState, on_move: &Callback<Control>) -> Html {
+    let longest = shown.lanes.iter().map(|lane| lane.until.micros()).max().unwrap_or(1).max(1);
+    let own = match Activity::of(shown) {
+        _ if shown.live.is_some() => t!("live"),
         Activity::Sandbox(_) => t!("the first run"),
         Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => t!("the lesson"),
     };
-    let on_move = props.on_move.reform(|control| {
+
+    let on_move = on_move.reform(|control| {
         if !matches!(control, Control::Drop(_)) {
             close_menu();
         }
         control
     });
-    let name = match props.shown.branch() {
-        Some(lane) => render(&lane.label),
-        None => tn!(lanes.len(), "{count} run", "{count} runs"),
-    };
-    html! {
-        <details class="lanes menu">
-            <summary title={t!("Choose a run")}>{ name }</summary>
-            <div class="panel" role="group" aria-label={t!("Runs")}>
-                { for lanes.iter().map(|lane| lane_row(lane, &own, longest, &on_move)) }
-            </div>
-        </details>
-    }
+    shown.lanes.iter().map(|lane| lane_row(lane, &own, longest, &on_move)).collect()
 }
 
 fn lane_row(lane: &Lane, own: &str, longest: u64, on_move: &Callback<Control>) -> Html {

@@ -19,7 +19,7 @@ use crate::lab::model::{Activity, ConnectionStatus, Playback};
 use crate::lab::playback::Control;
 use crate::lab::polling::live_status;
 use crate::lab::{Clock, ViewState};
-use crate::widgets::clock::format_time;
+use crate::widgets::clock::Origin;
 use lanes::Lanes;
 use speed::SpeedList;
 use track::Track;
@@ -35,11 +35,13 @@ pub struct Props {
     pub shown: Option<Rc<ViewState>>,
     pub motion: Playback,
     pub far_end: ConnectionStatus,
+    /// Whether the list of runs is here. If not, it is in the menu.
+    pub has_runs: bool,
 }
 
 #[component]
 pub fn Timeline(props: &Props) -> Html {
-    let Props { shown, motion, far_end } = props;
+    let Props { shown, motion, far_end, has_runs } = props;
     let client = use_lab_client();
     let on_move = &{
         let (client, shown) = (client.clone(), shown.clone());
@@ -102,7 +104,7 @@ pub fn Timeline(props: &Props) -> Html {
                         { control("back-to-lesson", t!("Back to the lesson (Home)"),
                             t!("Back to the lesson").into(), false, Control::Back, on_move) }
                     }
-                    if shown.lanes.len() > 1 {
+                    if *has_runs && shown.lanes.len() > 1 {
                         <Lanes shown={shown.clone()} {on_move} />
                     }
                     if let Some(served) = served {
@@ -161,12 +163,13 @@ fn abbreviate(step: &str) -> &str {
 
 /// Renders the time since the last fault, or since the start if there has been none.
 fn clock(shown: &ViewState) -> Html {
+    let time = Origin::of(shown).read(shown.elapsed);
     match &shown.since_fault {
-        Some((fault, ago)) => {
+        Some((fault, _)) => {
             let fault = locale::node_names().in_prose(abbreviate(fault));
             html! {
                 <>
-                    <strong>{ "+" }{ format_time(*ago) }</strong>
+                    <strong>{ time }</strong>
                     <span>{ " " }{ t!("since {fault}", fault) }</span>
                 </>
             }
@@ -174,7 +177,7 @@ fn clock(shown: &ViewState) -> Html {
         None => {
             html! {
                 <>
-                    <strong>{ format_time(shown.elapsed) }</strong>
+                    <strong>{ time }</strong>
                     <span class="unseen">{ " " }{ t!("since the start") }</span>
                 </>
             }
