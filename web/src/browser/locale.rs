@@ -7,7 +7,7 @@
 //! | one with elements inside | `markup!("Press {key}.", key = html! { <kbd>{"?"}</kbd> })` |
 //! | a message from the core | [`render`] |
 //! | the title of a lesson | [`plain`] |
-//! | the prose of a lesson | `components::prose` |
+//! | the prose of a lesson | `widgets::prose` |
 
 use std::borrow::Cow;
 use std::cell::{OnceCell, RefCell};

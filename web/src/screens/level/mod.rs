@@ -1,5 +1,5 @@
-//! The page of a level: its column with the tour and the challenge, and the line under the stage.
-//! The gestures on the nodes are in `components/stage/offers.rs`.
+//! The page of a level: its column with the tour and the challenge. The gestures on the nodes are
+//! in `widgets/stage/offers.rs`.
 
 mod buttons;
 mod challenge;

@@ -1,4 +1,4 @@
-//! The sandbox: its column beside the stage, its forms, and the commands behind its gestures.
+//! The sandbox: its column beside the stage, and its forms.
 
 mod column;
 mod form;
