@@ -54,8 +54,16 @@ function lastLesson(others) {
 
 const isOpen = (row) => row.dataset.state !== "done";
 
-// The words and address of the primary button. After the last level come the incidents.
+// The words and address of the primary button. After a finished lesson comes the next open one, and
+// after the last level come the incidents.
 function nextStep(others) {
+  const finished = items.findIndex((item) => item.dataset.key === read("last") && !isOpen(item));
+  const following = finished < 0 ? undefined : items.slice(finished).find(isOpen);
+  if (following) {
+    const { textContent: title, href, hreflang } = following.querySelector(".course-title a");
+    return { words: t("Continue: {title}", { title }), href, hreflang };
+  }
+
   const last = lastLesson(others);
   if (last) return { ...last, words: t("Continue: {title}", { title: last.title }) };
   const next = [...levels, ...incidents].find(isOpen);

@@ -5,7 +5,8 @@ use gloo::utils::{body, document};
 use wasm_bindgen::JsCast;
 use web_sys::{
     ClipboardEvent, Element, FocusOptions, HtmlDocument, HtmlElement, HtmlSelectElement,
-    HtmlTextAreaElement, KeyboardEvent, ScrollIntoViewOptions, ScrollLogicalPosition,
+    HtmlTextAreaElement, KeyboardEvent, ScrollBehavior, ScrollIntoViewOptions,
+    ScrollLogicalPosition, ScrollToOptions,
 };
 use yew::prelude::Event;
 
@@ -20,6 +21,14 @@ pub fn scroll_to(element: &HtmlElement, to: ScrollLogicalPosition) {
     let options = ScrollIntoViewOptions::new();
     options.set_block(to);
     element.scroll_into_view_with_scroll_into_view_options(&options);
+}
+
+/// Scrolls `element` to its end at once. This also ends an animated scroll that is under way.
+pub fn jump_to_end(element: &Element) {
+    let options = ScrollToOptions::new();
+    options.set_top(f64::from(element.scroll_height()));
+    options.set_behavior(ScrollBehavior::Instant);
+    element.scroll_to_with_scroll_to_options(&options);
 }
 
 /// The selected value of the `<select>` element that fired `event`.

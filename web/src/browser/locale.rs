@@ -129,6 +129,11 @@ pub fn course_page() -> String {
     language().path(COURSE_PAGE)
 }
 
+/// The address of the list of lessons, which is far down on the front page.
+pub fn lesson_list() -> String {
+    format!("{}#lessons", course_page())
+}
+
 /// The `hreflang` of a link to the lesson with the storage key `key`, if it leaves the language.
 pub fn lesson_hreflang(key: &str) -> Option<&'static str> {
     let is_english = || BuiltinLesson::find(key).is_some_and(|builtin| !builtin.is_translated());

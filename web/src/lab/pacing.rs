@@ -2,13 +2,14 @@
 
 use gloo::timers::callback::Timeout;
 use hashslot_base::SimDuration;
+use hashslot_lesson::goal::Check;
 use hashslot_view::scene::MessageKind;
 use hashslot_view::{Direction, Filter};
 use yew::prelude::*;
 
 use super::client::LabClient;
 use super::model::{Activity, Model, Pace, Playback};
-use super::{RequestKind, ViewState};
+use super::{Pause, RequestKind, RunnerRequest, ViewState};
 
 /// The display time of an event, in ms: a command on its way, any other event, and a decision.
 const COMMAND_MS: u32 = 600;
@@ -37,7 +38,11 @@ pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
     use_effect_with(deps, move |(motion, pace, shown, client, is_following)| {
         let client = client.clone();
         let step = RequestKind::Step { direction: Direction::Forward, filter: Filter::Story };
-        let next = if *is_following { RequestKind::Advance } else { step };
+        let next = match is_following {
+            true if shown.as_deref().is_some_and(has_shown_win) => RequestKind::CatchUp,
+            true => RequestKind::Advance,
+            false => step,
+        };
         let has_horizon =
             *is_following && shown.as_ref().is_some_and(|shown| shown.lesson.horizon.is_some());
         let (pause_ms, ask) = match pace {
@@ -57,6 +62,15 @@ pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
         let timeout = pause_ms.map(|pause| Timeout::new(pause, move || client.play(ask)));
         move || drop(timeout)
     });
+}
+
+/// Whether the stage has shown all that a won goal asks for. The stars need not wait for the rest,
+/// which can be hundreds of redirects in a circle.
+fn has_shown_win(shown: &ViewState) -> bool {
+    let state = &shown.lesson;
+    matches!(state.ask, RunnerRequest::GoalVerdict { spent: Some(_), .. })
+        && state.pause == Pause::Waiting
+        && state.checks.iter().all(|check| *check == Check::Met)
 }
 
 fn dwell_ms(shown: &ViewState) -> u32 {

@@ -83,7 +83,10 @@ pub fn syntax_of(tool: &Tool) -> String {
         }
         Tool::Gesture(_) => None,
     };
-    format!("{tool} {}", required(usage.unwrap_or_default())).trim_end().to_owned()
+
+    // The alternative to MIGRATE's key is the empty word, which only its options need.
+    let arguments = required(usage.unwrap_or_default()).replace("| ", " ");
+    format!("{tool} {arguments}").trim_end().to_owned()
 }
 
 fn syntax_of_verb(verb: &Verb) -> String {

@@ -130,4 +130,7 @@ fn a_tool_shows_how_it_is_typed() {
     let verb = |name: &str| syntax_of(&Tool::Verb(name.to_owned()));
     assert_eq!(["cut", "restart"].map(verb), ["cut NODE <-> NODE", "restart NODE"]);
     assert_eq!(syntax_of(&Tool::Command(vec!["SET".to_owned()])), "SET key value");
+
+    let migrate = syntax_of(&Tool::Command(vec!["MIGRATE".to_owned()]));
+    assert_eq!(migrate, "MIGRATE host port key destination-db timeout");
 }

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::course_list::{CourseList, Scope};
 use crate::app::open_file::open_first;
 use crate::browser::dom::{close_menu, selected_value};
-use crate::browser::locale::{self, course_page, t};
+use crate::browser::locale::{self, lesson_list, t};
 use crate::lab::Lesson;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::course::Entry;
@@ -85,8 +85,14 @@ pub fn Menu(props: &Props) -> Html {
                 }
                 <li class="beginnings">{ props.tools.clone() }{ tools(props, &client) }</li>
                 { list(Scope::Near) }
+                { link(lesson_list(), t!("All lessons"), t!("Chapters, and your progress")) }
                 if let Some(runs) = props.runs.clone() {
-                    <li><div class="runs" role="group" aria-label={t!("Runs")}>{ runs }</div></li>
+                    <li>
+                        <div class="runs" role="group" aria-label={t!("Runs")}>
+                            <p class="kind">{ t!("What you have tried") }</p>
+                            { runs }
+                        </div>
+                    </li>
                 }
                 if let Some(page) = props.page.clone() {
                     <li>
@@ -95,7 +101,6 @@ pub fn Menu(props: &Props) -> Html {
                         </a>
                     </li>
                 }
-                { link(course_page(), t!("All lessons"), t!("Chapters, and your progress")) }
                 { link(Route::Sandbox.href(), t!("Sandbox"),
                     t!("Build a cluster of your own, and break it")) }
                 { link(Route::Diagnose.href(), t!("Diagnose"),

@@ -13,7 +13,7 @@ use hashslot_lab::sandbox::SANDBOX_KEY;
 use hashslot_lesson::format::{Block, Node};
 use yew::prelude::*;
 
-use crate::browser::locale::{course_page, plain, t};
+use crate::browser::locale::{course_page, lesson_list, plain, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::course::{self, Entry, Part, is_introductory};
 use crate::lab::model::{Action, Arrival, Editor, PageMode, Sheet};
@@ -65,6 +65,7 @@ pub fn Header(props: &Props) -> Html {
         Some(at) => t!("Level {number} of {total}", number = at + 1, total = levels.len()),
         None => t!("Course"),
     };
+    let course = if props.is_in_lesson { lesson_list() } else { course_page() };
     let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
         Some(at) => {
             let is_over = lesson.challenge().is_none() && block >= lesson.blocks.len();
@@ -106,7 +107,7 @@ pub fn Header(props: &Props) -> Html {
                 if level.is_some() || is_in_class {
                     <span class="to-course">{ place }</span>
                 } else {
-                    <a class="to-course" href={course_page()}>{ place }</a>
+                    <a class="to-course" href={course}>{ place }</a>
                 }
                 <span class="lesson-title">{ title }</span>
             </p>

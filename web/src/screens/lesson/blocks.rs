@@ -9,6 +9,7 @@ use yew::prelude::*;
 use super::finished;
 use super::look::LookBlock;
 use super::pieces::{Aftermath, Piece, last_action};
+use crate::browser::locale::t;
 use crate::lab::client::use_lab_client;
 use crate::lab::reveal::Revealed;
 use crate::lab::{Lesson, LessonState, Pause, RequestKind};
@@ -82,12 +83,21 @@ pub fn Blocks(props: &Props) -> Html {
         let is_open = opened.contains(&fold);
         let line = verdict.and_then(|it| finished::exercise(block, it, is_open, toggle(fold)));
 
+        // The picture changes at Continue, which must not pass for a mistake.
+        let is_undone = matches!(block, Block::Goal(_))
+            && Some(piece.block) == acted
+            && verdict.is_some_and(finished::is_success)
+            && !revealed.is_on_branch;
+
         let class = classes!("lesson-block", (line.is_some() && !is_open).then_some("folded"));
         rows.push(html! {
             <div key={index} {class} data-block={piece.block.to_string()}
                 hidden={is_in_finished_section && !opened.contains(&section)}>
                 { line.unwrap_or_default() }
                 { view.piece(index) }
+                if is_undone {
+                    <p class="undone">{ t!("Your steps are undone, so the lesson can go on.") }</p>
+                }
             </div>
         });
     }

@@ -20,7 +20,8 @@ use hashslot_lesson::format::{Block, Exchange};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::browser::locale::{gap, lesson_hreflang, plain, t};
+use crate::browser::dom::element;
+use crate::browser::locale::{lesson_hreflang, plain, t};
 use crate::browser::media::use_is_printing;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::course::{self, Entry};
@@ -32,12 +33,13 @@ use crate::screens::class::{self, Mode, use_mode};
 use crate::widgets::arrival::{arrival, start_again_button};
 use crate::widgets::language::EnglishNote;
 use crate::widgets::read_on::ReadOn;
+use crate::widgets::stage::{use_size, use_size_of};
 use crate::widgets::terminal::OwnLines;
 use blocks::Blocks;
 use ending::ending;
 use look::use_highlights;
 use next_action::{Next, NextAction};
-use scroll::{use_focus_on_primary, use_output_in_view, use_scroll_to_notice};
+use scroll::{show_check_button, use_focus_on_primary, use_output_in_view, use_scroll_to_notice};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -82,6 +84,8 @@ pub fn LessonColumn(props: &Props) -> Html {
     use_output_in_view(held.map(|revealed| revealed.state.done.len()));
     let (column, content) = (use_node_ref(), use_node_ref());
     use_scroll_to_notice(is_away, props.trouble.clone());
+    let card = use_size_of(block, || element(".lesson-block:last-child").map(Element::from));
+    let room = [use_size(&column), card];
     let Some((lesson, revealed)) = open else {
         return html! {
             <main class="lesson" aria-label={t!("Lesson")} tabindex="-1" ref={column}>
@@ -97,7 +101,7 @@ pub fn LessonColumn(props: &Props) -> Html {
     let state = &revealed.state;
     let last = if is_printing { usize::MAX } else { last_block(state) };
     let place = props.place.as_deref();
-    let is_at_goal = matches!(state.ask, RunnerRequest::Goal { .. }) && !is_away;
+    let is_at_goal = matches!(lesson.blocks.get(state.block), Some(Block::Goal(_))) && !is_away;
     let is_following = mode == Some(Mode::Following);
     let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
     html! {
@@ -108,7 +112,7 @@ pub fn LessonColumn(props: &Props) -> Html {
             }
             { arrival(&props.arrival, place, has_progress(lesson, state), &client) }
             <EnglishNote />
-            <div ref={content.clone()}>
+            <div ref={content.clone()} onchange={|_| show_check_button()}>
                 <div class="blocks" lang={lesson.front.lang.clone()}>
                     <Blocks key={place.unwrap_or_default()} lesson={lesson.clone()}
                         revealed={revealed.clone()} {last} folds={props.folds && !is_printing}
@@ -124,10 +128,10 @@ pub fn LessonColumn(props: &Props) -> Html {
                     ) }
                 }
             </div>
-            if is_away { { branch_notice(&client) } }
             if props.has_prompt_line {
-                <OwnLines below={is_at_goal.then_some(".lesson-block:last-child .goal")} />
+                <OwnLines below={is_at_goal.then_some(".lesson-block:last-child")} {room} />
             }
+            if is_away { { branch_notice(&client) } }
             { for mode.map(|mode| class::foot(mode, revealed)) }
             if next.is_some() && !revealed.is_held {
                 <ReadOn {column} {content} revision={state.block} />
@@ -173,8 +177,8 @@ fn branch_notice(client: &LabClient) -> Html {
     let on_click = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
     html! {
         <p class="away">
-            { t!("The lesson waits: you are on a run of your own.") }{ gap() }
-            <button class="start-again" type="button" onclick={on_click}>
+            { t!("The lesson waits. Nothing that happens now changes it.") }
+            <button class="primary" type="button" onclick={on_click}>
                 { t!("Back to the lesson") }
             </button>
         </p>

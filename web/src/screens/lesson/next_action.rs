@@ -32,7 +32,7 @@ pub fn NextAction(props: &Props) -> Html {
             let words = tn!(steps.len(), "Run \u{2192}", "Run {count} steps \u{2192}");
             ("primary run", words, RequestKind::RunBlock { block: *block })
         }
-        Next::Skip => ("skip", t!("Skip ahead \u{2192}"), RequestKind::CatchUp),
+        Next::Skip => ("skip", t!("Fast-forward \u{2192}"), RequestKind::CatchUp),
         Next::Return => ("primary return", t!("Continue \u{2192}"), RequestKind::BackToLesson),
         Next::Below(..) => return Html::default(),
     };

@@ -42,21 +42,33 @@ pub fn use_focus_on_primary(step: Option<(usize, Next)>, is_begun: bool) {
             }
             _ if is_fresh => {}
             Some(news) => scroll_below_output(&news),
-            // The replies are below the goal, and have scrolled into view together with it.
-            None if is_at_goal => {}
-            None => primary
+            // The replies are below the goal, and keep themselves in view together with it.
+            None if is_at_goal || has_own_lines() => {}
+            // All buttons of a verdict, and not only the first one.
+            None => element(".lesson-block:last-child .buttons:has(#primary)")
+                .or(primary)
                 .iter()
-                .for_each(|primary| scroll_to(primary, ScrollLogicalPosition::Nearest)),
+                .for_each(|it| scroll_to(it, ScrollLogicalPosition::Nearest)),
         }
     });
 }
 
+fn has_own_lines() -> bool {
+    element(".own-lines.transcript").is_some()
+}
+
+/// Scrolls to the button that checks the option that was just chosen.
+pub fn show_check_button() {
+    let button = element(".lesson-block:last-child .commit");
+    button.inspect(|button| scroll_to(button, ScrollLogicalPosition::Nearest));
+}
+
 /// Scrolls a new block to the top of the column. If it follows a console, whose output it explains,
-/// the end of that stays in view, in up to half of the column.
+/// or a note, the end of that stays in view, in up to half of the column.
 fn scroll_below_output(block: &HtmlElement) {
     let console = block
         .previous_element_sibling()
-        .and_then(|before| before.query_selector(":scope > .transcript").ok()?);
+        .and_then(|before| before.query_selector(":scope > :is(.transcript, .undone)").ok()?);
     if let Some((console, column)) = console.zip(element("main.lesson")) {
         let top = |element: &Element| element.get_bounding_client_rect().top();
         let kept = (top(block) - top(&console)).min(f64::from(column.client_height()) / 2.0);
@@ -69,7 +81,7 @@ fn scroll_below_output(block: &HtmlElement) {
 #[hook]
 pub fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
     use_effect_with((is_away, error), |_| {
-        let notice = element(".lesson .away, .lesson .trouble");
+        let notice = element(".lesson .away, .lesson .trouble").filter(|_| !has_own_lines());
         notice.iter().for_each(|notice| scroll_to(notice, ScrollLogicalPosition::Nearest));
     });
 }

@@ -148,12 +148,25 @@ fn can_click(goal: &Goal) -> bool {
     })
 }
 
+/// Renders the ways to act. Long forms get a line each, since they would run into each other.
 fn tools(goal: &Goal) -> Html {
-    let tool = |(index, tool): (usize, &Tool)| {
+    const IN_SENTENCE_MAX: usize = 44;
+    let forms: Vec<String> = goal.tools.iter().map(syntax_of).collect();
+
+    if forms.iter().map(String::len).sum::<usize>() > IN_SENTENCE_MAX {
+        return html! {
+            <>
+                { if can_click(goal) { t!("Click a node, or type:") } else { t!("Type below:") } }
+                { for forms.iter().map(|form| html! { <code class="form">{ form }</code> }) }
+            </>
+        };
+    }
+
+    let form = |(index, form): (usize, &String)| {
         let separator = (index > 0).then(|| locale::current().list_separator());
-        html! { <>{ for separator }<code>{ syntax_of(tool) }</code></> }
+        html! { <>{ for separator }<code>{ form }</code></> }
     };
-    let tools: Html = goal.tools.iter().enumerate().map(tool).collect();
+    let tools: Html = forms.iter().enumerate().map(form).collect();
     match can_click(goal) {
         true => markup!("Click a node, or type {tools}.", tools = tools),
         false => markup!("Type {tools} below.", tools = tools),
@@ -198,7 +211,7 @@ fn buttons(
         <p class="buttons">
             if attempt.is_playing {
                 <button id="primary" class="skip" type="button" onclick={on_skip}>
-                    { t!("Skip ahead \u{2192}") }
+                    { t!("Fast-forward \u{2192}") }
                 </button>
             } else {
                 if has_failed {

@@ -260,10 +260,19 @@ pub fn option_text(predict: &Predict, option: usize, verdict: Option<&RunnerRequ
     match verdict {
         Some(RunnerRequest::Verdict { right, got, .. }) if *right == Some(option) => {
             let choice = &predict.options[option];
-            if is_whole_reply(choice, got) { got.join("\n") } else { text_of(&choice.output) }
+            match is_whole_reply(choice, got) {
+                true => got.join("\n"),
+                false => with_short_gaps(&text_of(&choice.output)),
+            }
         }
-        _ => predict.shown(option).join("\n"),
+        _ => with_short_gaps(&predict.shown(option).join("\n")),
     }
+}
+
+/// Puts a leading and a trailing `...` on the line beside them, so that all options fit the screen.
+fn with_short_gaps(text: &str) -> String {
+    let text = text.strip_prefix("...\n").map_or(text.to_owned(), |rest| format!("... {rest}"));
+    text.strip_suffix("\n...").map_or(text.clone(), |rest| format!("{rest} ..."))
 }
 
 /// Renders the reply, unless the right option shows all of it.

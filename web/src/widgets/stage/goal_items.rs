@@ -1,6 +1,6 @@
 //! The items that a goal adds to a node's menu, so that each of its tools is one click away.
 
-use hashslot_lesson::format::{Goal, StepUse};
+use hashslot_lesson::format::{Gesture, Goal, StepUse};
 use hashslot_message::{Arg, message};
 use hashslot_sim::step::Step;
 
@@ -24,6 +24,19 @@ pub fn of_node(goal: &Goal, shown: &ViewState, port: u16) -> Vec<Item> {
         )
         .map(|item| Item { is_first: false, ..item })
         .collect()
+}
+
+/// Whether `goal` would refuse a common item of the node `port`.
+pub fn is_refused(goal: &Goal, item: &Item, port: u16) -> bool {
+    let MenuAction::Play(play) = &item.action else { return false };
+    let step = match play.gesture {
+        Gesture::Stop => Step::parse(&format!("$ kill {port}")),
+        Gesture::Start => Step::parse(&format!("$ restart {port}")),
+        Gesture::FailOver => Step::parse(&format!("{port}> CLUSTER FAILOVER")),
+        Gesture::CutOff => Ok(Step::Partition(Vec::new())),
+        _ => return false,
+    };
+    step.is_ok_and(|step| goal.use_of(&step) == StepUse::Forbidden)
 }
 
 /// The item that cuts the link between two nodes, or heals it.

@@ -9,10 +9,21 @@ use yew::prelude::*;
 /// Hook: the size of an element, updated on resize; `None` until it has been measured.
 #[hook]
 pub fn use_size(node: &NodeRef) -> Option<Size> {
+    let node = node.clone();
+    use_size_of((), move || node.cast())
+}
+
+/// Hook: like [`use_size`], for the element that `find` returns whenever `key` has changed.
+#[hook]
+pub fn use_size_of<K, F>(key: K, find: F) -> Option<Size>
+where
+    K: PartialEq + 'static,
+    F: FnOnce() -> Option<Element> + 'static,
+{
     let size = use_state_eq(|| None::<Size>);
-    let (setter, node) = (size.setter(), node.clone());
-    use_effect_with((), move |()| {
-        let element = node.cast::<Element>();
+    let setter = size.setter();
+    use_effect_with(key, move |_| {
+        let element = find();
         let measured = element.clone();
         let on_resize = Closure::<dyn FnMut()>::new(move || {
             let found = measured.as_ref().map(|element| Size {

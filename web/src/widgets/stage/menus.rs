@@ -51,6 +51,10 @@ fn of_node(props: &Props, port: u16) -> Vec<Item> {
         incident_items::of_node(incident, port, props.is_cluster)
     } else {
         let common = menu_items::of_node(shown, port).into_iter().filter(|item| item.is_common);
+        let is_refused = |item: &Item| {
+            props.goal.as_ref().is_some_and(|it| goal_items::is_refused(it, item, port))
+        };
+        let common = common.filter(|item| !is_refused(item));
         let more = item(message!("More ..."), MenuAction::Open(MenuKind::More(port)));
         let common: Vec<Item> = common.map(|item| Item { is_first: false, ..item }).collect();
         match &props.goal {

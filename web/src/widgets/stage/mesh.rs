@@ -8,7 +8,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use super::{BrowserFonts, Handlers, Hit};
-use crate::browser::locale;
+use crate::browser::locale::{self, t};
 use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::Action;
@@ -27,6 +27,7 @@ pub fn is_possible(shown: &ViewState) -> bool {
 pub struct Props {
     pub moment: RefreshKey,
     pub size: Size,
+    pub is_playing: bool,
     pub on_node: Callback<Hit>,
 }
 
@@ -34,6 +35,15 @@ pub struct Props {
 pub fn MeshStage(props: &Props) -> Html {
     let client = use_lab_client();
     let opened = use_state_eq(|| None::<MessageId>);
+
+    // On a phone, an open message would cover what happens next.
+    let setter = opened.setter();
+    use_effect_with(props.is_playing, move |&is_playing| {
+        if is_playing {
+            setter.set(None);
+        }
+    });
+
     let response = use_answer(Some(query::mesh(*opened)), props.moment);
     let Some(Ok(Some(mesh))) = response.as_deref() else { return Html::default() };
 
@@ -45,6 +55,15 @@ pub fn MeshStage(props: &Props) -> Html {
         span: SimDuration::ZERO,
     };
     let drawing = picture.draw(locale::current(), &BrowserFonts);
+
+    let setter = opened.setter();
+    let close = opened.map(|_| {
+        html! {
+            <button id="close-message" type="button" onclick={move |_| setter.set(None)}>
+                { t!("Close") }
+            </button>
+        }
+    });
 
     // A click beside a message closes it.
     let on_node = props.on_node.clone();
@@ -67,10 +86,13 @@ pub fn MeshStage(props: &Props) -> Html {
     };
 
     html! {
-        <svg id="stage" class={drawing.class} viewBox={drawing.view_box} role="group"
-            aria-label={drawing.description} {onclick} {onkeydown}>
-            { Handlers::default().html(drawing.content) }
-        </svg>
+        <>
+            <svg id="stage" class={drawing.class} viewBox={drawing.view_box} role="group"
+                aria-label={drawing.description} {onclick} {onkeydown}>
+                { Handlers::default().html(drawing.content) }
+            </svg>
+            { for close }
+        </>
     }
 }
 

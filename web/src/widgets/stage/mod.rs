@@ -55,7 +55,7 @@ use crate::widgets::status_line::caption;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
-pub use measure::{focus, use_size};
+pub use measure::{focus, use_size, use_size_of};
 pub use menu_items::MenuKind;
 pub use menus::OpenMenu;
 use menus::focus_node;
@@ -215,7 +215,8 @@ pub fn StagePanel(props: &Props) -> Html {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
             aria-label={t!("Stage")} ref={root}>
             if is_mesh {
-                <MeshStage moment={moment(shown)} size={layout.size} {on_node} />
+                <MeshStage moment={moment(shown)} size={layout.size} {on_node}
+                    is_playing={props.motion != Playback::Paused} />
             } else {
                 <Canvas sky={(*sky).clone()} size={layout.size} />
                 <svg id="stage" class={classes!(drawing.class, placing)}

@@ -1,15 +1,13 @@
-//! The input and output so far: in the terminal's panel, or in the text of a lesson.
+//! The input and output so far, in the terminal's panel.
 
 use gloo::utils::window;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement, ScrollLogicalPosition};
+use web_sys::Element;
 use yew::prelude::*;
 
 use super::screen::InputError;
 use super::scrollback::{Content, Row};
-use super::use_screen;
-use crate::browser::dom::{element, scroll_to};
 use crate::browser::locale::t;
 use crate::widgets::console::reply::Reply;
 use crate::widgets::console::step::badge;
@@ -54,58 +52,12 @@ pub fn Log(props: &Props) -> Html {
     }
 }
 
-#[derive(Properties, PartialEq)]
-pub struct OwnLinesProps {
-    /// The selector of an element above, which must stay in view together with the replies.
-    pub below: Option<&'static str>,
-}
-
-/// The lines that the learner has entered at this place of a lesson, with their replies.
-#[component]
-pub fn OwnLines(props: &OwnLinesProps) -> Html {
-    let (screen, node) = (use_screen(), use_node_ref());
-    let rows = screen.scrollback.rows();
-    let rows = &rows[rows.partition_point(|row| row.number < screen.first_recent)..];
-    use_effect_with((end_of(rows), screen.mistake.clone()), {
-        let (node, below) = (node.clone(), props.below);
-        move |(end, mistake)| {
-            if let Some(log) = node.cast().filter(|_| end.is_some() || mistake.is_some()) {
-                reveal(&log, below.and_then(element));
-            }
-        }
-    });
-
-    // An empty log stays in the document, or a screen reader would miss its first line.
-    let is_empty = rows.is_empty() && screen.mistake.is_none();
-    html! {
-        <div class={if is_empty { "own-lines" } else { "own-lines transcript" }} id="terminal-log"
-            role="log" aria-live="polite" aria-label={t!("Output")}
-            tabindex={(!is_empty).then_some("0")} ref={node}>
-            <>{ rows.iter().map(row).collect::<Html>() }</>
-            { for screen.mistake.as_ref().map(error_view) }
-        </div>
-    }
-}
-
-/// Scrolls to the end of `log`, and limits its height to the room that `above` leaves.
-fn reveal(log: &HtmlElement, above: Option<HtmlElement>) {
-    /// The least height of the log, and the margins around it and the element above, in pixels.
-    const HEIGHT_MIN: i32 = 76;
-    const MARGINS: i32 = 40;
-
-    let column = log.parent_element().map_or(0, |column| column.client_height());
-    let room = column - above.map_or(0, |above| above.offset_height()) - MARGINS;
-    log.style().set_property("max-height", &format!("{}px", room.max(HEIGHT_MIN))).ok();
-    log.set_scroll_top(log.scroll_height());
-    scroll_to(log, ScrollLogicalPosition::Nearest);
-}
-
 /// A value that changes whenever something is printed.
-fn end_of(rows: &[Row]) -> Option<(usize, usize)> {
+pub fn end_of(rows: &[Row]) -> Option<(usize, usize)> {
     rows.last().map(|row| (row.number, row.output_lines()))
 }
 
-fn row(row: &Row) -> Html {
+pub fn row(row: &Row) -> Html {
     match &row.content {
         Content::Entered { prompt, text, is_simulated } => html! {
             <p key={row.number} class="entered" data-simulated={badge(*is_simulated)}>

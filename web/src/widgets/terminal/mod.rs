@@ -7,6 +7,7 @@
 mod completion;
 mod history;
 mod log;
+mod own_lines;
 mod prompt;
 mod recipients;
 mod screen;
@@ -40,7 +41,7 @@ use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
 use crate::widgets::clock::Origin;
 use crate::widgets::console::step::format_of;
 use log::Log;
-pub use log::OwnLines;
+pub use own_lines::OwnLines;
 use prompt::{Prompt, PromptLine};
 use screen::{Screen, ScreenAction};
 use sender::Sender;
@@ -180,10 +181,17 @@ pub fn Terminal(props: &Props) -> Html {
     }
 }
 
-/// The text in the empty prompt of a lesson: at a goal, the syntax of its first tool.
+/// The text in the empty prompt of a lesson: at an open goal, how its first tool begins.
 fn example(lesson: Option<&Lesson>, shown: &ViewState) -> String {
-    let tool = lesson.and_then(|lesson| current_goal(lesson, shown)?.tools.first());
-    tool.map_or_else(|| t!("Type a command"), syntax_of)
+    /// The characters that fit into the field on a phone.
+    const LENGTH_MAX: usize = 20;
+
+    let goal = lesson.filter(|_| is_at_goal(shown)).and_then(|it| current_goal(it, shown));
+    match goal.and_then(|goal| goal.tools.first()).map(|tool| (tool, syntax_of(tool))) {
+        Some((_, syntax)) if syntax.len() <= LENGTH_MAX => syntax,
+        Some((tool, _)) => format!("{tool} ..."),
+        None => t!("Type a command"),
+    }
 }
 
 /// Hook: in a lesson, keeps the prompt at the node that the picture's client is at.
@@ -191,15 +199,19 @@ fn example(lesson: Option<&Lesson>, shown: &ViewState) -> String {
 fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
     let shown = props.shown.as_deref().filter(|_| props.is_line);
     let block = props.shown.as_ref().map(|shown| (props.lesson.clone(), shown.lesson.block));
+    let is_on_branch = props.shown.as_ref().is_some_and(|shown| shown.branch().is_some());
     let (mover, follower) = (screen.dispatcher(), screen.dispatcher());
     let is_line = props.is_line;
 
-    use_effect_with(block.clone(), move |_| {
-        if is_line {
+    // The lines of an attempt are also over when the learner returns to the lesson's own run.
+    let last_block = use_mut_ref(|| None);
+    use_effect_with((block.clone(), is_on_branch), move |(block, is_on_branch)| {
+        let has_moved = last_block.replace(block.clone()) != *block;
+        if is_line && (has_moved || !is_on_branch) {
             mover.dispatch(ScreenAction::MoveOn);
         }
     });
-    use_effect_with((block, shown.map(Sender::in_picture)), move |(_, sender)| {
+    use_effect_with((block, is_on_branch, shown.map(Sender::in_picture)), move |(.., sender)| {
         sender.iter().for_each(|it| follower.dispatch(ScreenAction::FollowPicture(it.clone())));
     });
 }

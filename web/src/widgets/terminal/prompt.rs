@@ -49,6 +49,9 @@ pub struct PromptLine {
 /// The longest time that a pasted line waits for the nodes to agree, as a reader of a guide would.
 const SETTLE_MS: u32 = 5000;
 
+/// The most characters that fit beside the name of the sender, in the prompt of a lesson.
+const SHORT_MAX: usize = 18;
+
 /// The prompt and its input field.
 #[component]
 pub fn Prompt(props: &Props) -> Html {
@@ -165,7 +168,7 @@ pub fn Prompt(props: &Props) -> Html {
             if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
                 <p class="queued" role="status">{ queued_note(line, work.is_some()) }</p>
             }
-            <div class="entry">
+            <div class={classes!("entry", (screen.typed.len() > SHORT_MAX).then_some("long"))}>
                 <div class="sender">
                     <label for="terminal-line">{ label }</label>
                     { for props.line.as_ref().map(|line| line.chooser.clone()) }

@@ -63,7 +63,7 @@ pub enum ScreenAction {
     SetSender(Sender),
     /// The client in the picture is this sender now.
     FollowPicture(Sender),
-    /// The lesson has moved on to another block.
+    /// The lesson has moved on to another block, or is back at its own run.
     MoveOn,
     Complete(Rc<Vocabulary>),
     Older,
@@ -111,7 +111,7 @@ impl Reducible for Screen {
         match action {
             ScreenAction::Type(text) => {
                 screen.typed = text.into();
-                screen.mistake = None;
+                screen.file_mistake();
             }
             ScreenAction::Insert(word) => {
                 let gap =
@@ -251,7 +251,15 @@ impl Screen {
         self.last_step = log.last().map(|entry| entry.elapsed);
     }
 
+    /// Moves an error into the scrollback, so that its line does not pass for an accepted one.
+    fn file_mistake(&mut self) {
+        if let Some(InputError { message, .. }) = self.mistake.take() {
+            self.push_note(format!("(refused) {message}"));
+        }
+    }
+
     fn enter(&mut self, prompt: String) {
+        self.file_mistake();
         let line = std::mem::replace(&mut self.typed, std::mem::take(&mut self.draft));
         self.history.add(line.trim());
         let step = self.sender.line(&line);
@@ -264,7 +272,6 @@ impl Screen {
         }
         self.last_line = node_names().resolve(&step).unwrap_or(step);
         self.continued.clear();
-        self.mistake = None;
     }
 
     /// Shows an error. The remaining pasted lines are listed but not run.
@@ -407,7 +414,10 @@ mod tests {
         let screen = after(Rc::new(Screen::default()), ScreenAction::Type("kil 7001".to_owned()));
         let screen = after(screen, ScreenAction::Invalid("$".to_owned(), mistake));
         assert!(screen.typed.is_empty() && screen.mistake.is_some());
-        assert_eq!(after(screen, ScreenAction::Older).typed, "kil 7001");
+        assert_eq!(after(screen.clone(), ScreenAction::Older).typed, "kil 7001");
+
+        let screen = after(screen, ScreenAction::Type("k".to_owned()));
+        assert!(screen.mistake.is_none() && texts(&screen)[1].starts_with("(refused) "));
     }
 
     #[test]
