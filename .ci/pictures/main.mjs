@@ -168,6 +168,7 @@ async function messageDiagram(browser, origin) {
   await page.setInputFiles("#open-file", { name: "election.md", mimeType: "text/plain", buffer });
   await page.locator(".lesson-title", { hasText: "An election" }).waitFor();
   await playUntil(page, ELECTION);
+  await page.click("#lessons summary");
   await page.click("#study");
   const sheet = page.locator("dialog.study");
   await sheet.getByText(/7002 sends AUTH-ACK/).first().click({ force: true });

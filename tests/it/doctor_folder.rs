@@ -148,7 +148,7 @@ fn a_huge_special_or_missing_file_is_named() {
 
 #[test]
 fn the_answers_come_first_and_the_last_line_says_where_a_cluster_works() {
-    let compose = include_str!("../../web/src/doctor/example.yaml")
+    let compose = include_str!("../../web/src/screens/doctor/example.yaml")
         .replace("--cluster-announce-ip 127.0.0.1", "");
     let printed = doctor(&folder("doctor-inner"), &["-"], &compose).1;
     assert!(printed.starts_with("Your files in the simulator Yes"), "{printed}");

@@ -18,6 +18,7 @@ mod lesson;
 mod live_figures;
 mod mesh;
 mod nodes_conf;
+mod readable;
 mod redis_cli;
 mod released;
 mod requests;
@@ -30,6 +31,7 @@ mod survival;
 mod tidy;
 mod translations;
 mod watch;
+mod web_floors;
 
 use proptest::test_runner::{Config, RngSeed};
 

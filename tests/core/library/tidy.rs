@@ -355,8 +355,11 @@ fn the_program_prints_and_writes_files_in_one_way() {
 const TEXT_ATTRIBUTES: [&str; 5] = ["alt", "aria-label", "aria-valuetext", "placeholder", "title"];
 
 /// The editor and the teacher's side of a class, which stay English.
-const FOR_TEACHERS: [&str; 3] =
-    ["web/src/editor/", "web/src/class/roster.rs", "web/src/class/student_form.rs"];
+const FOR_TEACHERS: [&str; 3] = [
+    "web/src/screens/editor/",
+    "web/src/screens/class/roster.rs",
+    "web/src/screens/class/student_form.rs",
+];
 
 /// Whether a file is code of the page that students see.
 fn is_for_students(file: &File) -> bool {
@@ -367,10 +370,9 @@ fn is_for_students(file: &File) -> bool {
 #[test]
 fn the_page_shows_students_only_messages() {
     /// Texts that read as English, but are never translated.
-    const VERBATIM: [&str; 6] = [
+    const VERBATIM: [&str; 5] = [
         // The output of redis-cli.
         "Could not connect",
-        "*** Please",
         // A condition in the syntax of steps.
         "7004 is master",
         // Errors for the browser's console.

@@ -142,9 +142,8 @@ async fn a_student_takes_her_place_back_on_a_phone_and_her_goal_is_counted() {
         teacher.click("#primary.continue").await;
     }
     teacher.wait_for_text("#solvers", "Goal reached: 0 of 1").await;
-    phone.wait_for_text(".verdict", "Right.").await;
+    phone.find(&format!("[data-block='{PREDICTION}'] .finished.right")).await;
     phone.find(&format!("[data-block='{GOAL}']")).await;
-    phone.click("#terminal-button").await;
     phone.type_into("#terminal-line", &format!("{SOLUTION}\u{e007}")).await;
     teacher.wait_for_text("#solvers", "Goal reached: 1 of 1").await;
     assert_accessible(&teacher, "class-goal").await;

@@ -7,7 +7,7 @@ use hashslot_core::lab::paste_link;
 use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, key};
 use serde_json::json;
 
-const EXAMPLE: &str = include_str!("../../../web/src/doctor/example.txt");
+const EXAMPLE: &str = include_str!("../../../web/src/screens/doctor/example.txt");
 const CONFIG: &str =
     "port 6379\ndir /data\ntimeout 0\ncluster-enabled yes\nrequirepass swordfish\nhz 10\n";
 const FAILED_MASTER: &str = ".node[data-truth=gone][aria-label*='192.0.2.13']";
@@ -139,7 +139,7 @@ async fn a_sentinel_gets_a_copy_and_an_unknown_error_is_not_called_healthy() {
 async fn a_compose_folder_gets_four_answers_a_diff_and_a_sandbox() {
     const ANSWERS: &str =
         "return [...document.querySelectorAll('#trials li')].map((item) => item.dataset.answer)";
-    let compose = include_str!("../../../web/src/doctor/example.yaml")
+    let compose = include_str!("../../../web/src/screens/doctor/example.yaml")
         .replace("--port", "--requirepass ${WORD} --masterauth ${WORD} --port")
         .replace("redis-cli", "redis-cli -a swordfish");
     let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("diagnose-folder");

@@ -132,3 +132,20 @@ async fn a_program_is_restarted_by_a_button_and_the_repair_is_improved() {
     page.find("#verdict:not(:has(.broken, #improve))").await;
     page.assert_clean().await;
 }
+
+#[tokio::test]
+async fn the_error_of_a_gesture_stays_the_last_thing_in_the_terminal() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let page =
+        browser.open(&server.lesson(BUILTIN_INCIDENTS[0].id), Screen::DESKTOP, Theme::Light).await;
+    page.find("#declare").await;
+
+    // Once a node is known as a replica, Fail over asks for CLUSTER NODES afterwards.
+    for line in ["7003> CLUSTER NODES", "$ kill 7000"] {
+        enter(&page, line).await;
+    }
+    page.click(".known[data-port='7003']").await;
+    page.click("[data-command='CLUSTER FAILOVER']").await;
+    page.wait_for_text("#terminal-log > :last-child .error", "CLUSTER FAILOVER FORCE").await;
+}

@@ -3,6 +3,10 @@
 window.layout ??= (() => {
   // Five lines of text.
   const READING_MIN_PX = 120;
+  // The most controls in view, apart from nodes, folds, links in the text and options.
+  const CONTROLS_MAX = 16;
+  // On a lower screen, a long goal has to be scrolled.
+  const WHOLE_GOAL_MIN_PX = 768;
   const one = (selector) => document.querySelector(selector);
   const all = (selector) => [...document.querySelectorAll(selector)];
   const box = (element) => element.getBoundingClientRect();
@@ -11,6 +15,7 @@ window.layout ??= (() => {
     Math.min(a.bottom, b.bottom) - Math.max(a.top, b.top) > 1;
   const faults = new Set();
   let place = "";
+  let mostControls = 0;
   const check = (isFine, fault) => isFine || faults.add(`${place}: ${fault}`);
 
   // Whether a click near the top and near the bottom of an element would hit it.
@@ -46,21 +51,44 @@ window.layout ??= (() => {
     checkColumn();
   }
 
-  const checkInView = (selector, name) =>
-    check(all(selector).length > 0 && all(selector).every(isInView), `${name} is not in view`);
+  function checkInView(selector, name) {
+    const span = (element) => `${Math.round(box(element).top)}-${Math.round(box(element).bottom)}`;
+    const where = `at ${all(selector).map(span)}, in a column at ${span(one("main"))}`;
+    check(all(selector).length > 0 && all(selector).every(isInView), `${name} is hidden ${where}`);
+  }
+
+  function checkControls() {
+    const controls = all(":is(a[href], button, summary, select, input, [role=slider])").filter(
+      (control) =>
+        control.checkVisibility({ visibilityProperty: true }) &&
+        !control.matches(".fold, .option *, .node, .lesson-block :is(p, li, td) a") &&
+        (!control.closest("main") || overlaps(box(control), box(one("main")))),
+    );
+    mostControls = Math.max(mostControls, controls.length);
+    const names = controls.map((control) => control.id || control.className || control.tagName);
+    check(controls.length <= CONTROLS_MAX, `${controls.length} controls: ${names}`);
+  }
+
+  // The last block with output is never folded, so each is checked at the next action.
+  function checkExpected(expected) {
+    const block = all(".lesson-block:has(> .transcript .step.done)").at(-1);
+    if (!block?.checkVisibility() || one("#primary.skip")) return;
+    for (const line of expected[block.dataset.block] ?? []) {
+      check(block.innerText.includes(line), `the expected line "${line}" is not shown`);
+    }
+  }
 
   async function tryGoal(card) {
-    checkInView(`${card} button`, "a button of the goal");
+    const buttons = () => all(`${card} button`).filter((button) => button.checkVisibility());
+    check(buttons().every(isInView), "a button of the goal is not in view");
+    check(overlaps(box(one(`${card} .task`)), box(one("main.lesson"))), "the task is not in view");
+    if (innerHeight >= WHOLE_GOAL_MIN_PX) checkInView(card, "the whole goal");
     if (one(`${card} .hint`)) {
       await click(one(`${card} .hint`));
       await readOn();
-      checkInView(`${card} .hints li, ${card} button`, "the hint or a button");
+      checkInView(`${card} .hints li`, "the hint");
+      check(buttons().every(isInView), "a button is not in view after a hint");
     }
-    await click(one(`${card} .type`));
-    checkColumn();
-    checkInView("#terminal-line", "the prompt");
-    check(overlaps(box(one(`${card} .task`)), box(one("main.lesson"))), "the task is not in view");
-    await click(one("#terminal .close"));
     await click(one(`${card} .give-up`));
   }
 
@@ -71,14 +99,22 @@ window.layout ??= (() => {
   }
 
   return {
-    /** Takes the lesson's next actions. Resolves to the findings at its end, or else to null. */
-    async lesson(actions) {
+    /** The most controls that were in view together. */
+    mostControls: () => mostControls,
+    /**
+     * Takes the lesson's next actions. Resolves to the findings at its end, or else to null.
+     * `expected` has the lines that the author expects, by block.
+     */
+    async lesson(actions, expected) {
       await pageClock.settleLayout();
       for (let count = 0; count < actions; count += 1) {
         const card = ".lesson-block:last-child .card";
         place = `block ${one(".lesson-block:last-child").dataset.block}`;
         await readOn();
-        checkInView("#primary", "the next action");
+        if (!one("#primary.task")) checkInView("#primary", "the next action");
+        checkInView("#terminal-line", "the prompt");
+        checkControls();
+        checkExpected(expected);
         if (one("#the-end")) return [...faults];
         const stage = box(one(".stage")).height;
         if (one(`${card} .give-up`)) await tryGoal(card);

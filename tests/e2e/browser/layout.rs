@@ -1,11 +1,32 @@
-//! Nothing covers the text, the task or the next action on a small screen. `.ci/run` checks one
+//! Nothing covers the text, the task or the next action on a small screen. A lesson has few
+//! controls, and shows its prompt and the lines that its author expects. `.ci/run` checks one
 //! lesson on each screen, and an incident; `make conformance` checks all of them on all screens.
 
-use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS};
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson};
+use hashslot_core::lesson::{Block, ExpectedLine, Lesson, Order, Pattern, Piece};
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 use hashslot_tests::seeds;
+use serde_json::Value;
 
 const LAYOUT: &str = include_str!("layout.js");
+
+/// The expected lines without wildcards, for each block of a lesson.
+fn expected_lines(builtin: &BuiltinLesson) -> Value {
+    let literal = |line: &ExpectedLine| match &line.pattern {
+        Pattern::Pieces(pieces) if matches!(pieces[..], [Piece::Text(_)]) => {
+            Some(line.text.trim_start_matches('\\').trim().to_owned())
+        }
+        _ => None,
+    };
+    let lines = |block: &Block| match block {
+        Block::Lab(lab) => {
+            let ordered = lab.exchanges.iter().filter(|step| step.order == Order::Ordered);
+            ordered.flat_map(|step| &step.expected).filter_map(literal).collect()
+        }
+        _ => Value::Null,
+    };
+    Lesson::parse(builtin.file, builtin.source).unwrap().blocks.iter().map(lines).collect()
+}
 
 async fn inspect(screen: Screen, usual_lesson: &str) {
     let Some(browser) = Browser::pooled().await else { return };
@@ -13,21 +34,25 @@ async fn inspect(screen: Screen, usual_lesson: &str) {
     let lessons = BUILTIN_LESSONS
         .iter()
         .filter(|lesson| lesson.id == usual_lesson || seeds::is_thorough())
-        .map(|lesson| (lesson.id, "#primary", "return layout.lesson(10);"));
+        .map(|lesson| {
+            let script = format!("return layout.lesson(10, {});", expected_lines(lesson));
+            (lesson.id, "#primary", script)
+        });
     let incidents = BUILTIN_INCIDENTS
         .iter()
         .take(if seeds::is_thorough() { usize::MAX } else { 1 })
-        .map(|incident| (incident.id, "#declare", "return layout.incident();"));
+        .map(|incident| (incident.id, "#declare", "return layout.incident();".to_owned()));
     let mut faults = Vec::new();
     for (id, first_action, script) in lessons.chain(incidents) {
         let page = browser.open(&server.lesson(id), screen, Theme::Light).await;
         page.find(first_action).await;
         page.evaluate(&format!("pageClock.hold();\n{LAYOUT}")).await;
         let found = loop {
-            if let Some(found) = page.evaluate(script).await.as_array() {
+            if let Some(found) = page.evaluate(&script).await.as_array() {
                 break found.clone();
             }
         };
+        println!("{id}: {} controls", page.evaluate("return layout.mostControls();").await);
         faults.extend(found.iter().map(|fault| format!("{id}, {fault}")));
         page.assert_clean().await;
     }
@@ -47,4 +72,9 @@ async fn nothing_is_covered_on_a_small_phone() {
 #[tokio::test]
 async fn nothing_is_covered_on_a_laptop() {
     inspect(Screen::LAPTOP, "a-master-dies").await;
+}
+
+#[tokio::test]
+async fn nothing_is_covered_in_the_full_screen_of_a_laptop() {
+    inspect(Screen { width: 1366, height: 768 }, "gossip").await;
 }

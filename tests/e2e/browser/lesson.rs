@@ -12,7 +12,7 @@ const STAGE: &str = "
     }));";
 
 /// JavaScript that performs the lesson's actions until the next one contains `wanted`, and returns
-/// the actions seen on the way: `end`, a question's kind, or the primary button's text. It skips
+/// the actions seen on the way: `end`, an exercise's kind, or the primary button's text. It skips
 /// playback, answers with the second option, and gives up on goals.
 const PLAY_UNTIL: &str = "
     const one = (selector) => document.querySelector(selector);
@@ -23,7 +23,9 @@ const PLAY_UNTIL: &str = "
         const [skip, primary] = [one('#primary.skip') ?? one('#to-present'), one('#primary')];
         if (skip) { skip.click(); continue; }
         const kind = primary?.closest('.quiz') ? 'quiz' : 'predict';
-        const text = primary?.matches('input') ? kind : primary?.innerText.replace(/\\s+/g, ' ');
+        const isGoal = primary?.matches('.task');
+        const words = isGoal ? 'goal' : primary?.innerText.replace(/\\s+/g, ' ');
+        const text = primary?.matches('input') ? kind : words;
         const next = one('#the-end') ? 'end' : text;
         if (next === undefined) return { asked, isReached: false };
         asked.push(next);
@@ -32,7 +34,7 @@ const PLAY_UNTIL: &str = "
             await click(primary.closest('form').querySelector('.option:nth-of-type(2) input'));
             await click(one('button.commit'));
         } else {
-            await click(primary.matches('.type') ? one('.give-up') : primary);
+            await click(isGoal ? one('.give-up') : primary);
         }
     }
     return { asked, isReached: false };";
@@ -100,11 +102,12 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     page.wait_for_text(".lesson-block:last-of-type .verdict", "No. Redis gave the reply with")
         .await;
     page.click("button.what-if").await;
-    page.wait_for_text(".counter", "run until 7000 sees 7001 fail").await;
+    page.wait_for_text(".counter", "Wait until 7000 marks 7001 as FAIL.").await;
     page.wait_for_text(".counter", "Then your answer is right").await;
 
     play_until(&page, "$ run until 7000 sees 7001 fail").await;
     press_primary(&page).await;
+    page.wait_for_text(".blocks", "s pass, until 7000 marks 7001 as FAIL.").await;
     assert!(node(&page, "7001").await["fail"].to_string().contains("7000"));
     page.click("#track [data-label=PFAIL] .reach").await;
     page.wait_for_text("#says", "marks 7001 as PFAIL").await;
@@ -114,12 +117,22 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     play_until(&page, "$ run until 7004 is master").await;
     press_primary(&page).await;
     assert_eq!(node(&page, "7004").await["role"], "master");
+
+    // The picture's client has last asked 7000. `redis-cli -c` is still at the dead 7001.
+    page.wait_for_text("#stage .client", "7000").await;
+    page.wait_for_text("label[for=terminal-line]", "7000").await;
     back_and_forth(&page).await;
     ask_why(&page).await;
 
     let asked = play_until(&page, "end").await;
     assert!(asked.iter().any(|asked| asked.contains("$ restart 7002")), "{asked:?}");
     page.wait_for_text("#the-end", "the end of the lesson").await;
+    page.wait_for_text("#the-end", "0 of 12 stars").await;
+
+    // A finished section is one line, and opens again.
+    page.find(".lesson-block[hidden] .goal").await;
+    page.click(".finished.section .fold").await;
+    page.wait_for_text(".blocks", "Where does this time go?").await;
     page.assert_clean().await;
 }
 
@@ -154,6 +167,8 @@ async fn ask_why(page: &Page) {
     page.click("#why").await;
     page.wait_for_text("#because", "because").await;
     page.wait_for_text("#because", "7001").await;
+    let clock = page.evaluate("return document.querySelector('#clock strong').innerText;").await;
+    page.wait_for_text("#because time", clock.as_str().unwrap()).await;
     page.click("#because li:last-of-type button").await;
     page.find("#because li:last-of-type button[aria-current]").await;
     page.click(".dock-strip .close").await;

@@ -96,7 +96,7 @@ async fn the_sandbox_shows_its_gossip_and_opens_a_message() {
     let user = SandboxUser::enter(&browser, &server, InputDevice::Mouse).await;
     let page = &user.page;
 
-    page.click(".wide [data-layer=mesh]").await;
+    page.click(".layers > .chips [data-layer=mesh]").await;
     page.wait_for_text("#stage.mesh", "There is no news.").await;
     user.choose(7003, &["Stop"]).await;
     page.tick_until_text("#stage .spread", "5 of 5 mark 7003 as FAIL.").await;

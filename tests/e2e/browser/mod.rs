@@ -41,6 +41,7 @@ mod questions;
 mod reading;
 mod real;
 mod released;
+mod replies;
 mod revisions;
 mod room;
 mod rules;

@@ -61,7 +61,7 @@ async fn a_kill_in_the_middle_of_a_lesson_forks_and_the_way_back_restores() {
     for key in [",", ",", ".", "<", ">", ","] {
         page.press(key).await;
     }
-    page.click("#back-to-lesson").await;
+    page.click(".away button").await;
     page.find(".node[data-port='7002'][data-truth=running]").await;
     page.find("#primary").await;
     assert_eq!(text(&page, "main").await, before, "the lesson is where it was");

@@ -84,7 +84,12 @@ async fn try_answers(stride: usize) {
             page.wait_for_value("return history.state?.startsWith('figure ');").await;
             page.find("body:has(#primary) #stage .node").await;
             if let Some(step) = content.as_str() {
-                page.wait_for_text("main", step).await;
+                // A wait is shown as a sentence, with its step as the title.
+                let has_step = format!(
+                    "return [...document.querySelectorAll('main .step > :first-child')]
+                        .some((row) => (row.title || row.textContent).includes({step:?}));"
+                );
+                page.wait_for_value(&has_step).await;
                 continue;
             }
             page.settle().await;
@@ -212,6 +217,9 @@ async fn the_search_opens_a_page_from_the_course_from_a_page_and_from_the_lab() 
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
     for start in ["lessons.html", ANSWER, "index.html#lesson=redirects"] {
         page.goto(&format!("{}{start}", server.url)).await;
+        if start.contains("#lesson") {
+            page.click("#lessons summary").await;
+        }
         search(&page, "16,384").await;
         page.wait_for_text(".search-dialog li:first-child b", "16384").await;
         page.press(key::ENTER).await;
@@ -235,6 +243,7 @@ async fn a_teachers_lesson_is_read_found_and_tried_and_stays_text() {
     let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
     for url in [&site.url, &preview.url] {
         page.goto(&format!("{url}index.html#file=01-begin")).await;
+        page.click("#lessons summary").await;
         page.click(".to-reading").await;
         page.wait_for_text("h1", "The beginning").await;
         search(&page, "主节点").await;

@@ -1,7 +1,7 @@
 //! The sandbox by mouse, keyboard and touch, and redis-cli in its terminal.
 
 use hashslot_core::lab::BUILTIN_INCIDENTS;
-use hashslot_tests::browser::{Browser, FileServer, InputDevice, SandboxUser, key};
+use hashslot_tests::browser::{Browser, FileServer, InputDevice, SandboxUser, Screen, Theme, key};
 use serde_json::json;
 
 async fn grows_and_shrinks(device: InputDevice) {
@@ -131,7 +131,19 @@ async fn the_sandbox_is_accessible_and_survives_a_reload_and_a_new_visit() {
         user.page.goto(&address).await;
         user.page.wait_for_text("#terminal-log", "OK").await;
         assert_eq!(user.commands().await, commands);
+        user.page.find("#play[aria-label^=Play]").await;
     }
+}
+
+#[tokio::test]
+async fn a_phone_shows_the_customers_of_whom_the_sandbox_speaks() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let phone = Screen { width: 390, height: 664 };
+    let page = browser.open(&format!("{}#sandbox", server.url), phone, Theme::Light).await;
+    page.wait_for_text("#next-step", "watch the customers").await;
+    page.find("#stage .shop").await;
+    page.wait_for_text("#says", "Customers arrive").await;
 }
 
 #[tokio::test]
@@ -146,7 +158,7 @@ async fn the_terminal_continues_lines_answers_questions_and_interrupts() {
         ("5000", "receiving node ID?"),
         ("<id 7002>", "Source node #1:"),
         ("all", "(yes/no)?"),
-        ("yes", "Moving slot 5462 from 127.0.0.1:7001"),
+        ("yes", "Moving slot 5461 from 127.0.0.1:7001"),
     ] {
         page.type_into("#terminal-line", &format!("{typed}{}", key::ENTER)).await;
         page.tick_until_text("#terminal-log", printed).await;

@@ -27,9 +27,7 @@ async fn types(page: &Page, line: &str) {
 
 #[tokio::test]
 async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() {
-    // Four in the header, three layers, Why and Terminal, three playback buttons, the timeline, the
-    // course link, the next action, and three options.
-    const IN_THE_DESIGN: u64 = 18;
+    const IN_THE_DESIGN: u64 = 15;
     let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
     let count = |selector: &str| {
         format!(
@@ -37,7 +35,11 @@ async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() 
                 .filter((it) => it.checkVisibility()).length;"
         )
     };
-    let controls = page.evaluate(&count("a, button, summary, select, input, [role=slider]")).await;
+    let controls = page
+        .evaluate(&count(
+            ":is(a, button, summary, select, input, [role=slider]):not(.fold, .option *)",
+        ))
+        .await;
     assert!(controls.as_u64().is_some_and(|it| it <= IN_THE_DESIGN), "{controls} controls");
     assert_eq!(page.evaluate(&count(".primary")).await, json!(1));
     page.find("#stage .key").await;
@@ -70,11 +72,29 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
 #[tokio::test]
 async fn a_layer_is_switched_off_and_on() {
     let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
-    page.click(".layers > .chips [data-layer=keys]").await;
-    page.wait_for_value("return !document.querySelector('#stage .key');").await;
     page.click("#view summary").await;
+    page.click("#view [data-layer=keys]").await;
+    page.wait_for_value("return !document.querySelector('#stage .key');").await;
     page.click("#view [data-layer=disk]").await;
     page.find(".node[aria-label*='disk: snapshot']").await;
+}
+
+#[tokio::test]
+async fn a_link_and_a_zone_open_their_menus() {
+    let Some((_browser, _server, page)) = opened("a-master-dies").await else { return };
+    page.click("[data-link='7001 7004']").await;
+    page.wait_for_text(".stage-menu", "7001 and 7004").await;
+    page.escape().await;
+
+    let source = lesson_of(
+        "$ place 7000 7003 on m1 in zone a\n$ place 7001 7004 on m2 in zone b\n\
+        $ place 7002 7005 on m3 in zone c",
+    );
+    page.drop_file("zones.md", &source.replace("cluster:", "layers: machines\ncluster:")).await;
+    page.wait_for_text(".blocks", "in zone c").await;
+    play_until(&page, "end").await;
+    page.click("[data-zone='zone b'] text").await;
+    page.wait_for_text(".stage-menu", "Power off zone b").await;
 }
 
 #[tokio::test]
@@ -111,12 +131,11 @@ async fn the_terminal_is_true_wide_and_forgiving() {
     let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
     play_until(&page, "end").await;
     let stage = page.bounding_box(".stage").await;
-    page.click("#terminal-button").await;
-    page.find("#terminal").await;
-    assert_eq!(page.bounding_box(".stage").await, stage, "the picture stays");
-    page.click("#terminal-width").await;
+    page.click("#lessons summary").await;
+    page.click("#open-terminal").await;
     let [left, _, width, _] = page.bounding_box("#terminal.wide").await;
     assert_eq!((left, width), (0.0, stage[0] + stage[2]), "as wide as the page");
+    page.click("#recipients [data-sender='>']").await;
     page.wait_for_text("#terminal .entry label", "127.0.0.1:7001>").await;
     types(&page, "cluster nodes").await;
     page.wait_for_text("#terminal-log", "This node does not answer").await;

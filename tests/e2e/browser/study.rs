@@ -148,6 +148,7 @@ async fn slow_a_failure_is_found_played_and_followed_to_its_point_of_no_return()
     page.wait_for_text(".lesson", "never had it").await;
     page.find("#track [data-label='write lost']").await;
 
+    page.click("#lessons summary").await;
     page.click("#study").await;
     page.find(".study[open]").await;
     page.click("#to-odds").await;
@@ -236,6 +237,7 @@ async fn a_run_with_sentinels_is_drawn() {
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     page.find("#stage [data-role=sentinel]").await;
     page.screenshot("sentinels").await;
+    page.click("#lessons summary").await;
     page.click("#study").await;
     page.type_into(".sieve [type=text]", "odown").await;
     page.wait_for_text("#diagram .event", "ODOWN").await;

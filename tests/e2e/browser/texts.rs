@@ -87,7 +87,7 @@ async fn a_finger_scrolls_the_lesson_and_a_mouse_drags_time() {
     page.wait_until_stable().await;
     page.evaluate("document.querySelector('main.lesson').scrollTop = 0; return true;").await;
     let scrolled = "return document.querySelector('main.lesson').scrollTop > 100;";
-    page.swipe((195.0, 800.0), (195.0, 620.0)).await;
+    page.swipe((195.0, 740.0), (195.0, 560.0)).await;
     page.wait_for_value(scrolled).await;
 
     let page = scene.open(&browser, &server.url, Screen::DESKTOP, Theme::Light).await;

@@ -1,4 +1,4 @@
-//! The words after an answer, and replies that are wider than the lesson.
+//! The words after an answer.
 
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 use serde_json::json;
@@ -20,11 +20,6 @@ ask: Where is it?
 How many slots are there?
 ( ) 1024
 (x) 16384
-```
-
-```lab
-7000> CLUSTER NODES
-...
 ```
 ";
 
@@ -50,11 +45,5 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     page.click(".quiz .option input").await;
     page.click(".commit").await;
     page.wait_for_text(".quiz .verdict", "No. The right answer is:\n16384").await;
-
-    page.click(".continue").await;
-    page.click("#primary.run").await;
-    to_present(&page).await;
-    page.click(".wide-reply").await;
-    page.wait_for_text("#terminal-log", "myself,master").await;
     page.assert_clean().await;
 }

@@ -25,6 +25,17 @@ const RUSH: &str = "return new Promise((done) => {
     look();
 });";
 
+/// JavaScript that resolves to the frames per second in the next three seconds.
+const FRAME_RATE: &str = "return new Promise((done) => {
+    const start = performance.now();
+    const count = (frames) => {
+        const seconds = (performance.now() - start) / 1000;
+        if (seconds < 3) requestAnimationFrame(() => count(frames + 1));
+        else done(frames / seconds);
+    };
+    count(0);
+});";
+
 /// Moves 5,000 slots with 100,000 keys; `None` if no browser is available.
 pub async fn measure(server: &CliServer) -> Option<Vec<Measurement>> {
     let browser = Browser::start().await?;
@@ -37,10 +48,13 @@ pub async fn measure(server: &CliServer) -> Option<Vec<Measurement>> {
     page.find("#rush").await;
     let figures = page.evaluate(RUSH).await;
     page.wait_for_text("#terminal-log", "Moving slot 4999").await;
+    page.click("#traffic-switch").await;
+    let rate = page.evaluate(FRAME_RATE).await.as_f64().expect("a number");
     let [seconds, updates, frame] = [0, 1, 2].map(|at| figures[at].as_f64().expect("a number"));
     Some(vec![
         Measurement::new("moving 5,000 slots with 100,000 keys", seconds, "s", Goal::Under(5.0)),
         Measurement::new("updates of its progress", updates, "", Goal::AtLeast(10.0)),
         Measurement::new("its longest frame", frame, "ms", Goal::Under(200.0)),
+        Measurement::new("frames a second after it", rate, "", Goal::AtLeast(58.0)),
     ])
 }

@@ -133,9 +133,12 @@ impl SandboxUser {
         self.page.find(&format!("#terminal-log > :nth-child({} of .entered)", count + 1)).await;
         self.page.tick().await;
         self.page.tick_until(FINISH).await;
-        let errors = self
-            .page
-            .evaluate("return document.querySelector('#terminal-log .error')?.textContent;");
+
+        // Like the real one, redis-cli always warns of replicas on the host of their master.
+        let errors = self.page.evaluate(
+            "return [...document.querySelectorAll('#terminal-log .error')]
+                .map((line) => line.textContent).find((text) => !text.includes('same host'));",
+        );
         assert_eq!(errors.await, Value::Null, "after {:#?}", self.commands().await);
     }
 

@@ -46,7 +46,11 @@ pub const SCENES: &[Scene] = &[
     scene("why", || link_at("7004 is now master"), &[Click("#why"), WaitFor("#because")]),
     scene("slots", || link_at("7004 is now master"), &[Key("4"), WaitFor("#dock")]),
     scene("writes", || link_at("7004 is now master"), &[Key("5"), WaitFor("#dock")]),
-    scene("terminal", || link_at("7001 as FAIL"), &[Key("`"), WaitFor("#terminal")]),
+    scene(
+        "terminal",
+        || link_at("7001 as FAIL"),
+        &[Click("#lessons summary"), Click("#open-terminal"), WaitFor("#terminal.wide")],
+    ),
     scene("share", || link_at("7001 as FAIL"), &[Key("s"), WaitFor("[role=dialog], dialog")]),
     scene("keys", || link_at("7001 as FAIL"), &[Key("?"), WaitFor("[role=dialog], dialog")]),
     scene("layers", || link_at("7001 as FAIL"), &[Click("#view summary"), WaitFor("#view[open]")]),

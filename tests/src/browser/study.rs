@@ -42,6 +42,7 @@ pub async fn open_run(
 /// [`open_run`], with the Study dialog on `tab`.
 pub async fn open_study(browser: &Browser, server: &FileServer, steps: &str, tab: &str) -> Page {
     let page = open_run(browser, server, steps, Screen::DESKTOP, Theme::Light).await;
+    page.click("#lessons summary").await;
     page.click("#study").await;
     page.find(".study[open] #diagram .event").await;
     page.click(&format!("#to-{tab}")).await;

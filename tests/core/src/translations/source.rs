@@ -18,7 +18,7 @@ use crate::root;
 const FOLDERS: [&str; 3] = ["core", "web/src", "cli/src/course"];
 /// The doctor's findings and the editor stay English.
 const ENGLISH_ONLY: [&str; 4] =
-    ["core/doctor/", "core/report/", "core/lab/src/authoring/", "web/src/editor/"];
+    ["core/doctor/", "core/report/", "core/lab/src/authoring/", "web/src/screens/editor/"];
 /// The exception: the headings of a deployment's trials.
 const TRIALS: &str = "core/report/src/deployment.rs";
 
