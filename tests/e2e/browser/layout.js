@@ -66,7 +66,9 @@ window.layout ??= (() => {
     );
     mostControls = Math.max(mostControls, controls.length);
     const names = controls.map((control) => control.id || control.className || control.tagName);
-    check(controls.length <= CONTROLS_MAX, `${controls.length} controls: ${names}`);
+    // The lesson itself asks for the panel on what the cluster survives.
+    const most = CONTROLS_MAX + (one("#survival") ? 1 : 0);
+    check(controls.length <= most, `${controls.length} controls: ${names}`);
   }
 
   // The last block with output is never folded, so each is checked at the next action.

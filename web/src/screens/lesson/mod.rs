@@ -118,7 +118,9 @@ pub fn LessonColumn(props: &Props) -> Html {
                         revealed={revealed.clone()} {last} folds={props.folds && !is_printing}
                         picked={props.picked} is_presenting={props.is_presenting} />
                 </div>
-                if let Some(next) = next.clone() { <NextAction {next} /> }
+                if let Some(next) = next.clone().filter(|_| !revealed.is_held) {
+                    <NextAction {next} />
+                }
                 if state.ask == RunnerRequest::Done && !revealed.is_held {
                     { ending(
                         lesson,
@@ -133,7 +135,9 @@ pub fn LessonColumn(props: &Props) -> Html {
             }
             if is_away { { branch_notice(&client) } }
             { for mode.map(|mode| class::foot(mode, revealed)) }
-            if next.is_some() && !revealed.is_held {
+            if revealed.is_held {
+                <NextAction next={Next::Skip} />
+            } else if next.is_some() {
                 <ReadOn {column} {content} revision={state.block} />
             }
         </main>

@@ -40,8 +40,11 @@ pub fn NextAction(props: &Props) -> Html {
         RequestKind::CatchUp | RequestKind::BackToLesson => client.look(ask.clone()),
         _ => client.act_in_lesson(ask.clone()),
     };
+
+    // Playback scrolls through the steps, and the way to its end stays at the foot of the column.
+    let place = if props.next == Next::Skip { "next-action" } else { "go-on" };
     html! {
-        <p class="go-on">
+        <p class={place}>
             <button id="primary" {class} type="button" {onclick}>{ words }
                 if let Next::Run { steps, .. } = &props.next {
                     <span class="unseen">{ " " }{ steps.join("; ") }</span>

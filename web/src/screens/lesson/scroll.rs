@@ -90,7 +90,7 @@ pub fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
 #[hook]
 pub fn use_output_in_view(steps_done: Option<usize>) {
     use_effect_with(steps_done, |steps_done| {
-        for selector in [".go-on", ".step.playing"] {
+        for selector in [".lesson-block:last-child", ".step.playing"] {
             let found = steps_done.and_then(|_| element(selector));
             found.inspect(|found| scroll_to(found, ScrollLogicalPosition::Nearest));
         }
