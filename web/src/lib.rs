@@ -1,10 +1,10 @@
 //! The browser lab.
 //!
 //! One wasm module runs in three places: on the main thread (`start_page`), in the Web Worker that
-//! simulates (`start_worker`), and in the workers of studies, Diagnose and the editor (`tools`). The
-//! main thread compiles it once and posts it to the workers. They share no memory: they exchange
-//! numbered requests and responses as bytes, so a long simulation never blocks the UI, and the same
-//! UI can show a cluster that a server runs for real clients.
+//! simulates (`start_worker`), and in the workers of studies, Diagnose and the editor (`tools`).
+//! The main thread compiles it once and posts it to the workers. They share no memory: they
+//! exchange numbered requests and responses as bytes, so a long simulation never blocks the UI, and
+//! the same UI can show a cluster that a server runs for real clients.
 //!
 //! ```text
 //! app       the root, the header, the router and the arrangement of the panels

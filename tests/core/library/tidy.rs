@@ -370,7 +370,9 @@ fn is_for_students(file: &File) -> bool {
 #[test]
 fn the_page_shows_students_only_messages() {
     /// Texts that read as English, but are never translated.
-    const VERBATIM: [&str; 5] = [
+    const VERBATIM: [&str; 6] = [
+        // A type in an attribute of serde.
+        "String",
         // The output of redis-cli.
         "Could not connect",
         // A condition in the syntax of steps.

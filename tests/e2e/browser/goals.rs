@@ -149,7 +149,7 @@ async fn a_link_is_cut_by_clicks_and_one_press_goes_on() {
     page.find("#primary.run").await;
     page.wait_for_text("#clock", "since kill 7001").await;
     page.find(".finished [aria-label='3 of 3 stars']").await;
-    page.wait_for_text(".undone", "Your steps are undone").await;
+    page.wait_for_text(".undone", "back at the lesson's own steps").await;
     page.assert_clean().await;
 }
 

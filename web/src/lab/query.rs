@@ -101,8 +101,8 @@ pub fn star_cause(star: usize) -> Query<Option<StarCause>> {
     query!(RequestKind::WhyStar { star }, ResponseKind::StarCause(cause) => cause)
 }
 
-/// Hook: the answer to `query`, asked for again whenever it or `moment` changes. `moment` identifies
-/// the shown state. While a request is pending, the previous answer stays.
+/// Hook: the answer to `query`, asked for again whenever it or `moment` changes. `moment`
+/// identifies the shown state. While a request is pending, the previous answer stays.
 #[hook]
 pub fn use_answer<T: 'static, M: PartialEq + 'static>(
     query: Option<Query<T>>,

@@ -151,8 +151,8 @@ pub fn matches(expected: &[ExpectedLine], output: &[String], order: Order, ids: 
     is_match
 }
 
-/// The indices of the lines of `output` that a pattern other than `...` stands for, ascending. There
-/// are none if the output does not match.
+/// The indices of the lines of `output` that a pattern other than `...` stands for, ascending.
+/// There are none if the output does not match.
 pub(crate) fn matched_lines(
     expected: &[ExpectedLine],
     output: &[String],

@@ -85,7 +85,7 @@ pub fn syntax_of(tool: &Tool) -> String {
     };
 
     // The alternative to MIGRATE's key is the empty word, which only its options need.
-    let arguments = required(usage.unwrap_or_default()).replace("| ", " ");
+    let arguments = required(usage.unwrap_or_default()).replace("key| ", "key ");
     format!("{tool} {arguments}").trim_end().to_owned()
 }
 

@@ -133,4 +133,6 @@ fn a_tool_shows_how_it_is_typed() {
 
     let migrate = syntax_of(&Tool::Command(vec!["MIGRATE".to_owned()]));
     assert_eq!(migrate, "MIGRATE host port key destination-db timeout");
+    let kill = syntax_of(&Tool::Command(vec!["CLIENT".to_owned(), "KILL".to_owned()]));
+    assert_eq!(kill, "CLIENT KILL ip:port | option value ...");
 }

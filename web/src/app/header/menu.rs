@@ -138,7 +138,9 @@ fn tools(props: &Props, client: &LabClient) -> Html {
         <>
             { tool(client, "details", t!("Details"), Action::OpenTab(Some(Tab::Events))) }
             if !props.is_in_class {
-                <button type="button" data-search="" aria-haspopup="dialog">{ t!("Search") }</button>
+                <button type="button" data-search="" aria-haspopup="dialog">
+                    { t!("Search") }
+                </button>
             }
             { open("keys", t!("Settings and keys"), Sheet::Keys) }
             { open("hand-in", t!("Hand in your work ..."), Sheet::HandIn) }

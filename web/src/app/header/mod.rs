@@ -113,7 +113,9 @@ pub fn Header(props: &Props) -> Html {
             </p>
             <div class="progress-bar">{ for bar }</div>
             if is_in_class { <ClassTools /> }
-            if is_writing { <a class="to-drafts" href={Route::Editor.href()}>{ t!("Your drafts") }</a> }
+            if is_writing {
+                <a class="to-drafts" href={Route::Editor.href()}>{ t!("Your drafts") }</a>
+            }
             <div class="tools" hidden={is_in_class}>
                 if !is_calm {
                     <button class="to-search" type="button" data-search="" aria-haspopup="dialog">

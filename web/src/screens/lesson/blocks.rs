@@ -96,7 +96,7 @@ pub fn Blocks(props: &Props) -> Html {
                 { line.unwrap_or_default() }
                 { view.piece(index) }
                 if is_undone {
-                    <p class="undone">{ t!("Your steps are undone, so the lesson can go on.") }</p>
+                    <p class="undone">{ t!("The picture is back at the lesson's own steps.") }</p>
                 }
             </div>
         });

@@ -38,7 +38,10 @@ pub fn ending(lesson: &Lesson, state: &LessonState, next: Option<&Entry>, again:
                     if !earned.is_empty() {
                         <div>
                             <dt>{ t!("Goals") }</dt>
-                            <dd><i aria-hidden="true">{ stars::sign(true) }</i>{ stars::label(&earned) }</dd>
+                            <dd>
+                                <i aria-hidden="true">{ stars::sign(true) }</i>
+                                { stars::label(&earned) }
+                            </dd>
                         </div>
                     }
                     if all > 0 {

@@ -20,7 +20,6 @@ use hashslot_lesson::format::{Block, Exchange};
 use web_sys::Element;
 use yew::prelude::*;
 
-use crate::browser::dom::element;
 use crate::browser::locale::{lesson_hreflang, plain, t};
 use crate::browser::media::use_is_printing;
 use crate::lab::client::{LabClient, use_lab_client};
@@ -33,13 +32,16 @@ use crate::screens::class::{self, Mode, use_mode};
 use crate::widgets::arrival::{arrival, start_again_button};
 use crate::widgets::language::EnglishNote;
 use crate::widgets::read_on::ReadOn;
-use crate::widgets::stage::{use_size, use_size_of};
+use crate::widgets::stage::use_size;
 use crate::widgets::terminal::OwnLines;
 use blocks::Blocks;
 use ending::ending;
 use look::use_highlights;
 use next_action::{Next, NextAction};
-use scroll::{show_check_button, use_focus_on_primary, use_output_in_view, use_scroll_to_notice};
+use scroll::{
+    show_check_button, use_focus_on_primary, use_output_in_view, use_room_for_last_block,
+    use_scroll_to_notice,
+};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -84,8 +86,7 @@ pub fn LessonColumn(props: &Props) -> Html {
     use_output_in_view(held.map(|revealed| revealed.state.done.len()));
     let (column, content) = (use_node_ref(), use_node_ref());
     use_scroll_to_notice(is_away, props.trouble.clone());
-    let card = use_size_of(block, || element(".lesson-block:last-child").map(Element::from));
-    let room = [use_size(&column), card];
+    let room = [use_size(&column), use_room_for_last_block(block)];
     let Some((lesson, revealed)) = open else {
         return html! {
             <main class="lesson" aria-label={t!("Lesson")} tabindex="-1" ref={column}>

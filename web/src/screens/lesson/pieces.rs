@@ -48,8 +48,12 @@ impl Piece {
     /// The prose without a last paragraph that leads to the next block, as in "Here it is:".
     pub fn without_lead_in(&self) -> Option<Markdown> {
         let nodes = &self.prose.as_ref()?.nodes;
+        let is_colon = |inline: &Inline| match inline {
+            Inline::Text(end) => end.ends_with([':', '\u{ff1a}']),
+            _ => false,
+        };
         let leads_on = matches!(nodes.last(), Some(Node::Paragraph(inlines))
-            if matches!(inlines.last(), Some(Inline::Text(end)) if end.ends_with([':', '\u{ff1a}'])));
+            if inlines.last().is_some_and(is_colon));
         Some(markdown(&nodes[..nodes.len() - usize::from(leads_on)]))
     }
 }

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use super::next_action::Next;
+use hashslot_stage::geometry::Size;
 use web_sys::{Element, HtmlElement, ScrollLogicalPosition};
 use yew::prelude::*;
 
+use super::next_action::Next;
 use crate::browser::dom::{element, focus_in_place, is_in_editor, scroll_to};
 use crate::lab::RunnerRequest;
 use crate::lab::model::UiError;
+use crate::widgets::stage::use_size_of;
 use crate::widgets::terminal;
 
 /// The blocks up to this index are at the top of the lesson and need no scrolling.
@@ -75,6 +77,18 @@ fn scroll_below_output(block: &HtmlElement) {
         block.style().set_property("scroll-margin-top", &format!("{kept:.0}px")).ok();
     }
     scroll_to(block, ScrollLogicalPosition::Start);
+}
+
+/// Hook: the size of the last block. On a phone, the style sheet gives an exercise that much room.
+#[hook]
+pub fn use_room_for_last_block(block: Option<usize>) -> Option<Size> {
+    let size = use_size_of(block, || element(".lesson-block:last-child").map(Element::from));
+    use_effect_with(size, |size| {
+        if let Some((size, lab)) = size.zip(element(".lab")) {
+            lab.style().set_property("--exercise", &format!("{}px", size.height)).ok();
+        }
+    });
+    size
 }
 
 /// Hook: scrolls the "lesson waits" notice or the error message into view.

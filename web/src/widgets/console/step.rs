@@ -52,8 +52,8 @@ pub fn step_row(line: &str) -> Html {
     html! { <code class="prompt" data-simulated={badge(is_simulated(line))}>{ line }</code> }
 }
 
-/// Renders a step of a lesson as a row of a console. A wait is a sentence, which says what it `took`
-/// once it is over.
+/// Renders a step of a lesson as a row of a console. A wait is a sentence, which says what it
+/// `took` once it is over.
 pub fn lesson_row(step: &Step, took: Option<SimDuration>) -> Html {
     match wait_sentence(step, took) {
         Some(sentence) => html! {

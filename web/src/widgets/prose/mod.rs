@@ -132,7 +132,8 @@ fn inline(part: &Inline) -> Html {
 fn link(to: &str, content: Html) -> Html {
     if let Some(builtin) = BuiltinLesson::linked(to) {
         let hreflang = locale::lesson_hreflang(builtin.id);
-        return html! { <a href={Route::Lesson(builtin.id.to_owned()).href()} {hreflang}>{ content }</a> };
+        let href = Route::Lesson(builtin.id.to_owned()).href();
+        return html! { <a {href} {hreflang}>{ content }</a> };
     }
     match PageId::of_answer_link(to) {
         Some(page) if has_built_in_pages() => {

@@ -28,12 +28,15 @@ pub fn of_node(goal: &Goal, shown: &ViewState, port: u16) -> Vec<Item> {
 
 /// Whether `goal` would refuse a common item of the node `port`.
 pub fn is_refused(goal: &Goal, item: &Item, port: u16) -> bool {
-    let MenuAction::Play(play) = &item.action else { return false };
-    let step = match play.gesture {
-        Gesture::Stop => Step::parse(&format!("$ kill {port}")),
-        Gesture::Start => Step::parse(&format!("$ restart {port}")),
-        Gesture::FailOver => Step::parse(&format!("{port}> CLUSTER FAILOVER")),
-        Gesture::CutOff => Ok(Step::Partition(Vec::new())),
+    let step = match &item.action {
+        MenuAction::Lines(lines) if lines.len() == 1 => Step::parse(&lines[0]),
+        MenuAction::Play(play) => match play.gesture {
+            Gesture::Stop => Step::parse(&format!("$ kill {port}")),
+            Gesture::Start => Step::parse(&format!("$ restart {port}")),
+            Gesture::FailOver => Step::parse(&format!("{port}> CLUSTER FAILOVER")),
+            Gesture::CutOff => Ok(Step::Partition(Vec::new())),
+            _ => return false,
+        },
         _ => return false,
     };
     step.is_ok_and(|step| goal.use_of(&step) == StepUse::Forbidden)

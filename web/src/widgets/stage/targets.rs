@@ -13,9 +13,11 @@ use crate::lab::ViewState;
 pub fn links(shown: &ViewState, layout: &Layout, on_open: &Callback<MenuKind>) -> Html {
     let target = |LinkTarget { ends: (one, other), path }| {
         let onclick = on_open.reform(move |_: MouseEvent| MenuKind::Link(one, other));
-        html! { <path class="link-target" data-link={format!("{one} {other}")} d={path} {onclick} /> }
+        let ports = format!("{one} {other}");
+        html! { <path class="link-target" data-link={ports} d={path} {onclick} /> }
     };
-    html! { <g aria-hidden="true">{ for LinkTarget::all(&shown.stage, layout).into_iter().map(target) }</g> }
+    let targets = LinkTarget::all(&shown.stage, layout).into_iter().map(target);
+    html! { <g aria-hidden="true">{ for targets }</g> }
 }
 
 /// The menu of the machine or zone whose frame `click` has hit.

@@ -28,7 +28,8 @@ pub struct Props {
     pub initial: Layers,
     /// Whether the switch of the mesh is in the toolbar, and not only in the panel.
     pub offers_mesh: bool,
-    /// Whether the first layers have switches beside the menu. A narrow picture has no room for them.
+    /// Whether the first layers have switches beside the menu. A narrow picture has no room for
+    /// them.
     pub has_chips: bool,
     pub seen_by: Option<u16>,
     pub traffic: Traffic,

@@ -9,7 +9,8 @@ use hashslot_lab::shell_line;
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader;
 use hashslot_node::Config;
-use hashslot_sim::step::Line;
+use hashslot_sim::step::{ClientName, Line, Step};
+use hashslot_view::ProcessStatus;
 use yew::prelude::*;
 
 use super::completion::Completion;
@@ -128,7 +129,7 @@ impl Reducible for Screen {
             ScreenAction::SetSender(sender) => {
                 screen.sender = sender;
                 screen.is_sender_chosen = true;
-                screen.mistake = None;
+                screen.file_mistake();
             }
             ScreenAction::Complete(vocabulary) => screen.complete(&vocabulary),
             ScreenAction::Older => {
@@ -225,6 +226,7 @@ impl Screen {
 
     /// Prints a script line that the user has not typed, as they would type it.
     fn echo_step(&mut self, line: &str) {
+        self.file_mistake();
         line.clone_into(&mut self.last_line);
         self.echo(&node_names().in_step(line));
     }
@@ -302,7 +304,8 @@ impl Screen {
         self.print(&lines, shown.output_format);
 
         let last = lines.last().filter(|line| shown.output_format.is_error(line));
-        if last.is_some_and(|line| line.starts_with("Could not connect")) {
+        let is_unanswered = lines == ["(waiting)"] && self.is_sent_to_paused_node(&shown);
+        if is_unanswered || last.is_some_and(|line| line.starts_with("Could not connect")) {
             self.push_hint(&t!(
                 "This node does not answer. Choose another one, or start the line \
                                 with its port, as in: 7000> PING"
@@ -321,6 +324,14 @@ impl Screen {
         if let Some(note) = self.last_entered().and_then(|(_, text)| Config::note_on_line(text)) {
             self.push_hint(&note);
         }
+    }
+
+    fn is_sent_to_paused_node(&self, shown: &ViewState) -> bool {
+        let port = match Step::parse(&self.last_line) {
+            Ok(Step::Command { client: ClientName::Node(port), .. }) => port.number(),
+            _ => return false,
+        };
+        shown.stage.nodes.iter().any(|it| it.port == port && it.truth == ProcessStatus::Paused)
     }
 
     /// The prompt and the text of the last entered line.
@@ -363,97 +374,4 @@ fn syntax_error(line: &str) -> Option<InputError> {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::lab::Lab;
-    use crate::lab::Request;
-    use crate::lab::RequestKind;
-    use crate::lab::ResponseKind;
-
-    fn after(screen: Rc<Screen>, action: ScreenAction) -> Rc<Screen> {
-        screen.reduce(action)
-    }
-
-    fn texts(screen: &Screen) -> Vec<&str> {
-        let rows = screen.scrollback.rows().iter();
-        rows.flat_map(|row| match &row.content {
-            Content::Entered { text, .. } => vec![text.as_str()],
-            Content::Output { lines, .. } => lines.iter().map(String::as_str).collect(),
-        })
-        .collect()
-    }
-
-    #[test]
-    fn the_prompt_follows_the_following_client() {
-        let mut lab = Lab::default();
-        let mut ask = |ask: RequestKind| lab.handle(Request { id: 1, ask }).remove(0).answer;
-        ask(RequestKind::Open { lesson: "a-master-dies".to_owned() });
-        let screen = after(Rc::new(Screen::default()), ScreenAction::Type("SET foo 1".to_owned()));
-        let screen = after(screen, ScreenAction::Enter("127.0.0.1:7000>".to_owned()));
-        let screen = after(
-            screen,
-            ScreenAction::Response(Printed::of(&ask(RequestKind::Do {
-                line: "> SET foo 1".to_owned(),
-            }))),
-        );
-        let redirected = "-> Redirected to slot [12182] located at 127.0.0.1:7002";
-        assert_eq!(texts(&screen), ["SET foo 1", redirected, "OK"]);
-        let ResponseKind::Shown(shown) = ask(RequestKind::CatchUp) else {
-            panic!("the present is shown")
-        };
-        assert_eq!(screen.sender.prompt(&shown), "127.0.0.1:7002>");
-        assert!(screen.typed.is_empty() && !screen.is_waiting);
-    }
-
-    #[test]
-    fn a_wrong_line_leaves_the_field_and_is_in_the_history() {
-        let mistake = syntax_error("$ kil 7001").unwrap();
-        assert_eq!(mistake.place, Some(("$ kil 7001".to_owned(), "  ^^^".to_owned())));
-        assert!(mistake.message.contains("kill"), "{}", mistake.message);
-        assert_eq!(syntax_error("> GET a"), None);
-        let screen = after(Rc::new(Screen::default()), ScreenAction::Type("kil 7001".to_owned()));
-        let screen = after(screen, ScreenAction::Invalid("$".to_owned(), mistake));
-        assert!(screen.typed.is_empty() && screen.mistake.is_some());
-        assert_eq!(after(screen.clone(), ScreenAction::Older).typed, "kil 7001");
-
-        let screen = after(screen, ScreenAction::Type("k".to_owned()));
-        assert!(screen.mistake.is_none() && texts(&screen)[1].starts_with("(refused) "));
-    }
-
-    #[test]
-    fn pasted_lines_wait_for_their_turn_and_stop_at_a_refusal() {
-        let screen = after(
-            Rc::new(Screen::default()),
-            ScreenAction::Paste("GET a\r\n\r\nGET b\n".to_owned()),
-        );
-        let screen =
-            after(after(screen, ScreenAction::TakePasted), ScreenAction::Enter(">".to_owned()));
-        let refused = Err("it cannot be done".to_owned());
-        let screen = after(screen, ScreenAction::Response(refused));
-        assert_eq!(texts(&screen), ["GET a", "(not run) GET b"]);
-        assert!(screen.typed.is_empty() && screen.pasted.is_empty());
-    }
-
-    #[test]
-    fn a_pasted_line_leaves_what_the_user_is_typing() {
-        let actions = [
-            ScreenAction::Paste("GET a\nGET b".to_owned()),
-            ScreenAction::Type("ye".to_owned()),
-            ScreenAction::TakePasted,
-            ScreenAction::Enter(">".to_owned()),
-        ];
-        let screen = actions.into_iter().fold(Rc::default(), after);
-        assert_eq!((texts(&screen), screen.typed.as_str()), (vec!["GET a"], "ye"));
-    }
-
-    #[test]
-    fn the_sender_follows_the_picture_unless_the_user_has_chosen_one_in_this_block() {
-        let follow = || ScreenAction::FollowPicture(Sender::Node(7000));
-        let chosen = [ScreenAction::SetSender(Sender::Node(7004)), follow()];
-        let screen = chosen.into_iter().fold(Rc::default(), after);
-        assert_eq!(screen.sender, Sender::Node(7004));
-
-        let screen = [ScreenAction::MoveOn, follow()].into_iter().fold(screen, after);
-        assert_eq!(screen.sender, Sender::Node(7000));
-    }
-}
+mod tests;
