@@ -150,10 +150,10 @@ fn can_click(goal: &Goal) -> bool {
 
 /// Renders the ways to act. Long forms get a line each, since they would run into each other.
 fn tools(goal: &Goal) -> Html {
-    const IN_SENTENCE_MAX: usize = 44;
+    const IN_SENTENCE_MAX: usize = 32;
     let forms: Vec<String> = goal.tools.iter().map(syntax_of).collect();
 
-    if forms.iter().map(String::len).sum::<usize>() > IN_SENTENCE_MAX {
+    if forms.iter().any(|form| form.len() > IN_SENTENCE_MAX) {
         return html! {
             <>
                 { if can_click(goal) { t!("Click a node, or type:") } else { t!("Type below:") } }
