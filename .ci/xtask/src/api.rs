@@ -13,7 +13,7 @@ use crate::{cargo, execute, root};
 
 /// The crates whose paths are listed, and the crates whose items they re-export.
 const CRATES: [&str; 2] = ["hashslot_core", "hashslot"];
-const LAYERS: [&str; 11] = [
+const LAYERS: [&str; 12] = [
     "base",
     "store",
     "node",
@@ -24,6 +24,7 @@ const LAYERS: [&str; 11] = [
     "lesson",
     "lab",
     "analysis",
+    "report",
     "doctor",
 ];
 const HEAD: &str = "\

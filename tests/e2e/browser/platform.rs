@@ -143,7 +143,7 @@ async fn one_student_continues_on_a_second_computer() {
     launch(&page, &home, &ann).await;
     page.click("#lessons summary").await;
     page.wait_for_text("#lessons a[href='#file=01-begin']", "done").await;
-    page.click("#lessons a[href='lessons.html']").await;
+    page.click("#lessons a[href='lessons.html#lessons']").await;
     page.wait_for_text("#progress", "1 of 2 lessons done").await;
     page.click(".course-lessons li:last-child h3 a").await;
     // A report that the platform refuses is repeated.

@@ -211,6 +211,9 @@ async fn a_new_sandbox_has_one_empty_terminal_that_takes_the_lines_of_a_docker_g
         page.type_into("#terminal-line", &format!("{line}{}", key::ENTER)).await;
         page.wait_for_text(place, shown).await;
     }
+
+    // The refusal stays in the scrollback, where the next steps must find no error.
+    page.type_into("#terminal-line", &format!("clear{}", key::ENTER)).await;
     user.act(user.choose(7000, &["Start a server outside the cluster"])).await;
     user.act(user.choose(7006, &["Join as a replica of ...", "7001"])).await;
     user.act(user.choose(7000, &["Add a replica"])).await;
