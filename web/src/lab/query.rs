@@ -96,7 +96,7 @@ pub fn survival() -> Query<Survival> {
     query!(RequestKind::Survival, ResponseKind::Survival(found) => *found)
 }
 
-/// What has cost a star in the last try at a challenge, if a trial shows it.
+/// The cause of a missed star in the last try at a challenge, if a trial shows it.
 pub fn star_cause(star: usize) -> Query<Option<StarCause>> {
     query!(RequestKind::WhyStar { star }, ResponseKind::StarCause(cause) => cause)
 }

@@ -9,7 +9,7 @@ use hashslot_lab::{LINK_LEAD, mended_address, paste_link};
 use serde::Deserialize;
 use wasm_bindgen::JsValue;
 
-/// What a URL fragment names.
+/// The screen and the text that a URL fragment names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 #[serde(from = "String")]
 pub enum Route {

@@ -24,7 +24,7 @@ impl Origin {
         Origin(shown.since_fault.as_ref().map(|(_, ago)| shown.elapsed.saturating_sub(*ago)))
     }
 
-    /// What the clock shows at the time `elapsed` of the run.
+    /// The clock's reading at the time `elapsed` of the run.
     pub fn read(self, elapsed: SimDuration) -> String {
         match self.0 {
             None => format_time(elapsed),

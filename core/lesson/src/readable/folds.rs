@@ -49,7 +49,7 @@ pub enum Part {
 pub struct Fold {
     /// The indices of the lines.
     pub lines: Range<usize>,
-    /// What the lines are.
+    /// The format of the lines.
     pub kind: FoldKind,
 }
 

@@ -104,7 +104,7 @@ pub fn Blocks(props: &Props) -> Html {
     rows.into_iter().collect()
 }
 
-/// What the pieces of one lesson share.
+/// The inputs with which each piece of a lesson is rendered.
 struct View<'a> {
     props: &'a Props,
     pieces: &'a [Piece],

@@ -66,7 +66,7 @@ fn markdown(nodes: &[Node]) -> Markdown {
     Markdown { source: String::new(), nodes: nodes.to_vec() }
 }
 
-/// What follows a goal.
+/// The text that follows a goal, and the fate of the learner's result.
 pub struct Aftermath {
     /// The pieces that speak of the learner's result.
     pub text: Range<usize>,
