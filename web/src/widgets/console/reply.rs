@@ -95,7 +95,7 @@ pub fn Reply(props: &Props) -> Html {
     }
 }
 
-/// What the parts of one reply share.
+/// The inputs with which each line and fold of a reply is rendered.
 struct View<'a> {
     props: &'a Props,
     palette: Palette,
@@ -226,7 +226,7 @@ fn is_marked(span: &Span) -> bool {
     span.id.is_some() || span.field.is_some()
 }
 
-/// What a span says about itself.
+/// The tooltip of an id or a field.
 fn note(span: &Span) -> Option<String> {
     let meaning = span.explanation().as_ref().map(render);
     let offer = span.id.map(|_| t!("A click puts the whole id into the prompt."));

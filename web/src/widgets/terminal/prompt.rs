@@ -35,7 +35,7 @@ pub struct Props {
     pub line: Option<PromptLine>,
 }
 
-/// What the one-line prompt has in place of the panel's header and words.
+/// The label, the recipient list and the example of the one-line prompt.
 #[derive(Clone, PartialEq)]
 pub struct PromptLine {
     /// The short name of the sender.
