@@ -88,12 +88,24 @@ const WORDS: usize = SLOT_COUNT as usize / 64;
 pub struct SlotSet(Option<Arc<Bits>>);
 
 /// The bitmap of a set that is not empty.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, Eq)]
 struct Bits {
     words: [u64; WORDS],
     count: u16,
     /// The XOR of the hashes of all slots in the set, updated incrementally.
     fingerprint: u64,
+}
+
+/// Most unequal sets differ in their fingerprints, which spares the comparison of 2 KB.
+impl PartialEq for Bits {
+    fn eq(&self, other: &Bits) -> bool {
+        self.fingerprint == other.fingerprint && !differ(&self.words, &other.words)
+    }
+}
+
+/// Compares two bitmaps by words. In wasm, `!=` would compare them byte by byte.
+fn differ(one: &[u64; WORDS], other: &[u64; WORDS]) -> bool {
+    one.iter().zip(other).fold(0, |bits, (one, other)| bits | (one ^ other)) != 0
 }
 
 static NO_BITS: Bits = Bits { words: [0; WORDS], count: 0, fingerprint: 0 };
@@ -192,18 +204,22 @@ impl SlotSet {
 
     /// Combines the bitmaps word by word. The result shares this set's bitmap if it is equal.
     fn combine(&self, other: &SlotSet, operation: impl Fn(u64, u64) -> u64) -> SlotSet {
-        let (own, other) = (self.words(), other.words());
+        let (own, other) = (&self.bits().words, &other.bits().words);
         let words: [u64; WORDS] = std::array::from_fn(|at| operation(own[at], other[at]));
-        if words == own {
+        if !differ(&words, &NO_BITS.words) {
+            return SlotSet::EMPTY;
+        }
+        if !differ(&words, own) {
             return self.clone();
         }
+
         let count = words.iter().map(|word| word.count_ones() as u16).sum();
         // Hashes either the slots of the result or those that changed, whichever are fewer.
         let base = if count < self.len() / 2 { &NO_BITS } else { self.bits() };
         let changed: [u64; WORDS] = std::array::from_fn(|at| words[at] ^ base.words[at]);
         let fingerprint =
             slots_in(&changed).fold(base.fingerprint, |all, slot| all ^ slot_hash(slot));
-        SlotSet((count > 0).then(|| Arc::new(Bits { words, count, fingerprint })))
+        SlotSet(Some(Arc::new(Bits { words, count, fingerprint })))
     }
 
     /// Whether the sets are equal; O(1) if they share their bitmap.

@@ -19,9 +19,10 @@ mod standalone;
 mod view;
 mod work;
 
+use std::collections::BTreeMap;
 use std::sync::{Arc, LazyLock};
 
-use hashslot_base::{Addr, SimDuration, SimRng, Time};
+use hashslot_base::{Addr, NameMap, SimDuration, SimRng, Time};
 
 use cluster::{Cluster, InitialState};
 use sentinel::Sentinel;
@@ -342,5 +343,15 @@ fn newer_specs() -> &'static [&'static hashslot_store::Spec] {
 
 /// Looks up the spec of the command or subcommand in `args`, ignoring case, across all versions.
 pub fn spec_of(args: &[bytes::Bytes]) -> Option<&'static hashslot_store::Spec> {
-    all_specs().find(|spec| matches_command(spec, args))
+    // For each first word, the specs that begin with it, in the order of `all_specs`.
+    static FAMILIES: LazyLock<NameMap<&[&hashslot_store::Spec]>> = LazyLock::new(|| {
+        let mut families: BTreeMap<&str, Vec<&hashslot_store::Spec>> = BTreeMap::new();
+        for spec in all_specs() {
+            let name = spec.name.split_once('|').map_or(spec.name, |(container, _)| container);
+            families.entry(name).or_default().push(spec);
+        }
+        NameMap::of(families.into_iter().map(|(name, specs)| (name, &*specs.leak())).collect())
+    });
+
+    FAMILIES.get(args.first()?)?.iter().copied().find(|spec| matches_command(spec, args))
 }

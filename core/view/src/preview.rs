@@ -110,9 +110,10 @@ impl ValueSummary {
     /// Summarizes a string. Its size is rounded down to the displayed unit, so that summaries that
     /// look equal compare equal.
     pub(super) fn of_string(bytes: &[u8]) -> ValueSummary {
-        let printable = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+        let short = (bytes.len() <= TEXT_MAX).then(|| str::from_utf8(bytes).ok()).flatten();
+        let printable = short.filter(|text| !text.contains(char::is_control));
         match (bytes.len(), printable) {
-            (..=TEXT_MAX, Some(text)) => ValueSummary::Text(format!("\"{text}\"")),
+            (_, Some(text)) => ValueSummary::Text(format!("\"{text}\"")),
             (len @ ..10_000, _) => ValueSummary::Size(len as u64),
             (len @ ..1_000_000, _) => ValueSummary::Size((len - len % 1_000) as u64),
             (len, _) => ValueSummary::Size((len - len % 1_000_000) as u64),

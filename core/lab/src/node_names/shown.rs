@@ -61,6 +61,9 @@ impl NodeNames {
 
     /// Gives real addresses to the nodes in a text of Redis, where a bare number is data.
     pub fn in_reply(&self, reply: &str) -> String {
+        if self.is_empty() {
+            return reply.to_owned();
+        }
         addresses::replace(reply, |address| self.real_address(address))
     }
 

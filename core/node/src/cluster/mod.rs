@@ -212,6 +212,11 @@ impl Mode for Cluster {
         commands::subcommands_of(&self.profile).map(|entry| &entry.spec).collect()
     }
 
+    fn subcommand(&self, container: &str, name: &[u8]) -> Option<&'static Spec> {
+        let entry = (container == "cluster").then(|| commands::find(&self.profile, name));
+        entry.flatten().map(|entry| &entry.spec)
+    }
+
     fn run(
         &mut self,
         server: &mut Server,
@@ -219,10 +224,8 @@ impl Mode for Cluster {
         client: ConnId,
         args: &[Bytes],
     ) -> Reply {
-        let profile = self.profile;
-        let mut entries = commands::subcommands_of(&profile);
-        let entry =
-            entries.find(|entry| entry.spec.name == command.name).expect("it is of this table");
+        let name = commands::short_name(command).as_bytes();
+        let entry = commands::find(&self.profile, name).expect("it is of this table");
         let reply = (entry.run)(self, client, args, server).unwrap_or_else(|error| error);
         // Subscribers are notified before the reply is sent.
         self.close_shard_channels(server);

@@ -137,7 +137,9 @@ impl Cluster {
         let marks_follow = server.profile().replicas_know_open_slots;
         let mut taken = Vec::new();
         let new = claimed.without(self.peers.cold(sender).slots());
-        self.slots.unclaimed = self.slots.unclaimed.without(&claimed.without(&new));
+        if !self.slots.unclaimed.is_empty() {
+            self.slots.unclaimed = self.slots.unclaimed.without(&claimed.without(&new));
+        }
         for slot in new.iter() {
             match self.slots.owner(slot) {
                 Some(_) | None if self.open.importing.contains_key(&slot) && !marks_follow => {}
@@ -248,10 +250,13 @@ struct MovedSlot {
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::{Addr, NodeId, SimRng};
+    use bytes::Bytes;
+    use hashslot_base::{Addr, ConnId, NodeId, SimRng};
+    use hashslot_store::Reply;
 
     use super::*;
     use crate::cluster::test_support;
+    use crate::server::Mode;
 
     /// A node that knows two masters. The first claimed slots 0 and 5 at epoch 5, then stopped
     /// claiming slot 5.
@@ -304,7 +309,13 @@ mod tests {
         let mut fixture = Fixture::new();
         let slot = Slot::all().nth(5).unwrap();
         fixture.member.peers.cold_mut(MYSELF).config_epoch = 50;
-        fixture.member.slots.bind(&mut fixture.member.peers, slot, MYSELF);
+        let id = fixture.member.peers.myself().id;
+        let args = ["CLUSTER", "SETSLOT", &slot.to_string(), "NODE", &id.to_string()]
+            .map(|word| Bytes::from(word.to_owned()));
+        let spec = crate::spec_of(&args).unwrap();
+        let reply = fixture.member.run(&mut fixture.server, spec, ConnId(1), &args);
+        assert_eq!((reply, fixture.owner()), (Reply::ok(), Some(MYSELF)));
+
         fixture.claims(fixture.other, 7, &[5]);
         assert_eq!(fixture.owner(), Some(fixture.other));
     }

@@ -68,6 +68,15 @@ pub trait Mode {
     /// Returns the mode's own commands, such as the subcommands of CLUSTER.
     fn commands(&self) -> Vec<&'static Spec>;
 
+    /// Looks up one of these commands by its container and its subcommand, which may have any case.
+    fn subcommand(&self, container: &str, name: &[u8]) -> Option<&'static Spec> {
+        self.commands().into_iter().find(|spec| {
+            spec.name.split_once('|').is_some_and(|(parent, own)| {
+                parent == container && name.eq_ignore_ascii_case(own.as_bytes())
+            })
+        })
+    }
+
     /// Executes one of the mode's own commands. If the command blocks the client, the returned
     /// reply is discarded.
     fn run(

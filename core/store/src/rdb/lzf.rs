@@ -68,6 +68,10 @@ fn match_len(text: &[u8], before: usize, at: usize) -> usize {
     let sure = if most > UNLIMITED { 3 + UNLIMITED } else { 3 };
     let equal = |len: &usize| text[before + len] == text[at + len];
     let mut len = (3..sure).find(|len| !equal(len)).unwrap_or(sure);
+    let word = |at: usize| text[at..].first_chunk().copied().map(u64::from_ne_bytes);
+    while len >= sure && len + 8 <= most && word(before + len) == word(at + len) {
+        len += 8;
+    }
     while len >= sure && len < most && equal(&len) {
         len += 1;
     }
@@ -168,7 +172,13 @@ fn unpack(mut packed: &[u8], room: usize) -> Option<Vec<u8>> {
             if text.len() + len + 2 > room {
                 return None;
             }
-            (from..from + len + 2).for_each(|at| text.push(text[at]));
+
+            // The source may overlap the bytes that it produces, and then repeats itself.
+            let end = text.len() + len + 2;
+            while text.len() < end {
+                let count = (text.len() - from).min(end - text.len());
+                text.extend_from_within(from..from + count);
+            }
             rest
         };
         if text.len() > room {

@@ -5,8 +5,10 @@
 
 pub(super) mod debug;
 
+use std::sync::LazyLock;
+
 use bytes::Bytes;
-use hashslot_base::{ConnId, NodeId, Slot, slot_of_key};
+use hashslot_base::{ConnId, NameMap, NodeId, Slot, slot_of_key};
 use hashslot_store::{Categories, Flags, Group, Reply, Spec};
 
 use crate::cluster::peers::{MYSELF, PeerIdx};
@@ -91,10 +93,35 @@ pub(super) fn subcommands_of(profile: &Profile) -> impl Iterator<Item = &'static
     let replacing = newer.clone();
     let kept = subcommands()
         .filter(move |old| replacing.clone().all(|new| new.spec.name != old.spec.name));
+    kept.chain(newer).chain(whole_slot_subcommands(profile))
+}
+
+fn whole_slot_subcommands(profile: &Profile) -> impl Iterator<Item = &'static Subcommand> + use<> {
     let atomic_migration =
         if profile.moves_whole_slots { atomic_slot_migration::SUBCOMMANDS } else { &[] };
     let import = if profile.imports_whole_slots { migration_tasks::SUBCOMMANDS } else { &[] };
-    kept.chain(newer).chain(atomic_migration).chain(import)
+    atomic_migration.iter().chain(import)
+}
+
+/// Looks up one of [`subcommands_of`] by name, ignoring case. A reshard does this five times for
+/// each slot, so the subcommands of Redis 7.0 have an index.
+pub(super) fn find(profile: &Profile, name: &[u8]) -> Option<&'static Subcommand> {
+    static BY_NAME: LazyLock<NameMap<&'static Subcommand>> = LazyLock::new(|| {
+        NameMap::of(subcommands().map(|entry| (short_name(&entry.spec), entry)).collect())
+    });
+    let is_named = |entry: &Subcommand| name.eq_ignore_ascii_case(short_name(&entry.spec).as_ref());
+
+    for (is_supported, entry) in NEWER_SUBCOMMANDS {
+        if is_supported(profile) && is_named(entry) {
+            return Some(entry);
+        }
+    }
+    BY_NAME.get(name).or_else(|| whole_slot_subcommands(profile).find(|entry| is_named(entry)))
+}
+
+/// The name of a subcommand without its container.
+pub(super) fn short_name(spec: &Spec) -> &'static str {
+    &spec.name["cluster|".len()..]
 }
 
 pub(super) fn subcommands() -> impl Iterator<Item = &'static Subcommand> {

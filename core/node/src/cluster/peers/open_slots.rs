@@ -63,6 +63,10 @@ impl OpenSlots {
         let importing =
             self.importing.iter().map(|(&slot, &from)| (slot, Open::ImportingFrom(from)));
         let migrating = self.migrating.iter().map(|(&slot, &to)| (slot, Open::MigratingTo(to)));
-        importing.chain(migrating).collect::<BTreeMap<_, _>>().into_iter()
+
+        // Collecting would sort a vector first, which costs more than the usual one or two slots.
+        let mut all = BTreeMap::new();
+        all.extend(importing.chain(migrating));
+        all.into_iter()
     }
 }

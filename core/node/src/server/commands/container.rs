@@ -107,18 +107,9 @@ impl Container {
         mode: &dyn Mode,
     ) -> impl Iterator<Item = &'static Spec> {
         let of_data = hashslot_store::subcommands(self.spec.name).map(|row| &row.spec);
-        of_data
-            .chain(self.rows.iter().map(|row| &row.spec))
-            .chain(self.mode_subcommands(Some(mode)))
-    }
-
-    fn mode_subcommands(
-        &self,
-        mode: Option<&dyn Mode>,
-    ) -> impl Iterator<Item = &'static Spec> + use<> {
-        let family = self.spec.name;
-        let is_own = move |spec: &&Spec| spec.name.split('|').next() == Some(family);
-        mode.map(Mode::commands).into_iter().flatten().filter(is_own)
+        let is_own = |spec: &&Spec| spec.name.split('|').next() == Some(self.spec.name);
+        let of_mode = mode.commands().into_iter().filter(is_own);
+        of_data.chain(self.rows.iter().map(|row| &row.spec)).chain(of_mode)
     }
 
     /// Looks up the subcommand named by `args[1]`. `Err` is the error reply.
@@ -132,14 +123,13 @@ impl Container {
         };
         let prefix = self.spec.name.len() + "|".len();
         let named = |spec: &Spec| subcommand.eq_ignore_ascii_case(&spec.name.as_bytes()[prefix..]);
-        if let Some(row) = hashslot_store::subcommands(self.spec.name).find(|row| named(&row.spec))
-        {
-            return Ok(Command::Data(row));
-        }
         if let Some(row) = self.rows.iter().find(|row| named(&row.spec)) {
             return Ok(Command::Server(row));
         }
-        let of_mode = self.mode_subcommands(mode).find(|spec| named(spec));
-        of_mode.map(Command::Mode).ok_or_else(|| hashslot_store::unknown_subcommand(args))
+        if let Some(spec) = mode.and_then(|mode| mode.subcommand(self.spec.name, subcommand)) {
+            return Ok(Command::Mode(spec));
+        }
+        let of_data = hashslot_store::subcommands(self.spec.name).find(|row| named(&row.spec));
+        of_data.map(Command::Data).ok_or_else(|| hashslot_store::unknown_subcommand(args))
     }
 }
