@@ -1,8 +1,8 @@
 //! Generates the tables of lesson texts: `current.rs`, `levels.rs`, `incidents.rs` and
 //! `released.rs` in `OUT_DIR`.
 //!
-//! In the repository the lessons are in `docs/lessons` and `tests/released`. A packaged crate
-//! can hold only its own folder, so `texts` has symlinks to them, unless git creates none.
+//! The current lessons are in `docs/lessons`. A packaged crate can hold only its own folder, so
+//! `texts` has a symlink to them, unless git creates none. `released` has the earlier texts.
 //!
 //! A wasm build embeds only each lesson's front matter, and with the feature `runtime-catalogue`
 //! nothing: it then does not depend on any lesson file.
@@ -38,7 +38,8 @@ fn read_tables() -> io::Result<[Vec<LessonFile>; 4]> {
     for folder in scan::FOLDERS {
         println!("cargo::rerun-if-changed={}", root.join(folder).display());
     }
-    scan::scan(&root)
+    println!("cargo::rerun-if-changed=released");
+    scan::scan(&root, &here.join("released"))
 }
 
 /// The Rust expression for a lesson's `Text`.

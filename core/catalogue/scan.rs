@@ -6,9 +6,8 @@ use std::{fs, io};
 
 use hashslot_base::Digest;
 
-/// The folders below the root that hold lessons, current or released.
-pub const FOLDERS: [&str; 4] =
-    ["docs/lessons/en", "docs/lessons/levels", "docs/lessons/incidents", "tests/released"];
+/// The folders below the root that hold the current lessons, levels and incidents.
+pub const FOLDERS: [&str; 3] = ["docs/lessons/en", "docs/lessons/levels", "docs/lessons/incidents"];
 
 /// One version of a lesson.
 pub struct LessonFile {
@@ -19,14 +18,14 @@ pub struct LessonFile {
     pub source: String,
 }
 
-/// The current lessons, levels and incidents, and the released texts that differ from them.
-pub fn scan(root: &Path) -> io::Result<[Vec<LessonFile>; 4]> {
-    let [lessons, levels, incidents, releases] = FOLDERS.map(|folder| root.join(folder));
+/// The current lessons, levels and incidents, and the texts in `releases` that differ from them.
+pub fn scan(root: &Path, releases: &Path) -> io::Result<[Vec<LessonFile>; 4]> {
+    let [lessons, levels, incidents] = FOLDERS.map(|folder| root.join(folder));
     let lessons = read_folder(&lessons, "")?;
     let levels = read_folder(&levels, "level-")?;
     let incidents = read_folder(&incidents, "incident-")?;
     let mut released: Vec<LessonFile> = Vec::new();
-    for release in entries(&releases)? {
+    for release in entries(releases)? {
         for (folder, kind) in [("lessons", ""), ("levels", "level-"), ("incidents", "incident-")] {
             let folder = release.join(folder);
             if !folder.is_dir() {

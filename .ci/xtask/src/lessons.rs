@@ -16,7 +16,7 @@ pub struct Lessons {
 
 impl Lessons {
     pub fn read() -> Result<Lessons> {
-        Ok(Lessons { tables: scan::scan(&root())? })
+        Ok(Lessons { tables: scan::scan(&root(), &root().join("core/catalogue/released"))? })
     }
 
     /// Drops the earlier versions, so that stored progress resumes in the current text.
@@ -35,8 +35,14 @@ impl Lessons {
         &self.tables[1]
     }
 
-    pub fn all(&self) -> impl Iterator<Item = &LessonFile> {
-        self.tables.iter().flatten()
+    /// The earlier versions.
+    pub fn released(&self) -> &[LessonFile] {
+        &self.tables[3]
+    }
+
+    /// The current lessons, levels and incidents.
+    pub fn all_current(&self) -> impl Iterator<Item = &LessonFile> {
+        self.tables[..3].iter().flatten()
     }
 
     /// The input of `hashslot_catalogue::Catalogue::decode`.

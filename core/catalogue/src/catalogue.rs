@@ -1,7 +1,7 @@
 //! The catalogue in use: the embedded tables, or one that the web app installs at startup.
 //!
-//! The web app's catalogue is a custom section that `cargo xtask site` appends to the compiled
-//! module, so a changed lesson reaches the page without compiling.
+//! The web app's catalogue is a file that `cargo xtask site` writes beside the modules, so a
+//! changed lesson needs no compiler, and no new download of a module.
 
 use std::sync::OnceLock;
 
