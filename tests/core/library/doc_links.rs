@@ -103,8 +103,9 @@ fn defines(source: &str, item: &str) -> bool {
 
 fn manual() -> Vec<PathBuf> {
     let folders = ["", "docs", "docs/guides", "docs/lessons", "tests", "tests/released"];
-    let entries = folders.iter().flat_map(|folder| fs::read_dir(root().join(folder)).unwrap());
-    let paths = entries.map(|entry| entry.unwrap().path());
+    let is_listed =
+        |path: &PathBuf| folders.iter().any(|it| path.parent() == Some(&root().join(it)));
+    let paths = hashslot_core_tests::tracked::files().into_iter().filter(is_listed);
     paths.filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 

@@ -1,10 +1,12 @@
 //! The style rules that a machine can check: layers, sizes, banned words and module comments.
+//!
+//! Clippy checks the others, such as the types and calls that `core/clippy.toml` forbids.
 
 use std::fs;
 use std::net::Ipv4Addr;
-use std::path::{Path, PathBuf};
 
 use hashslot_core_tests::messages::untranslated;
+use hashslot_core_tests::tracked;
 
 /// A banned text, where the ban applies, and the advice to give.
 struct Ban {
@@ -16,10 +18,12 @@ struct Ban {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scope {
     Everywhere,
+    /// Everything but Markdown and translations, where such words are plain English.
+    Code,
     Core,
     /// The Rust code that runs in the browser: the core and the web app.
     Page,
-    /// Everything but the web app, whose input fields have an attribute of that name.
+    /// Code, except that of the web app, whose input fields have an attribute of that name.
     OutsideTheWeb,
 }
 
@@ -31,47 +35,22 @@ const fn ban(text: &'static str, scope: Scope, instead: &'static str) -> Ban {
 const SLOW: &str = "#[ignore = \"make conformance runs it\"]";
 
 const FINISH: &str = "finish it, or leave it out";
-const TIME: &str = "time comes in as an argument";
-const LIBM: &str = "std's differs between native and wasm: use integer arithmetic";
 
 const BANS: &[Ban] = &[
     ban("TODO", Scope::Everywhere, FINISH),
     ban("FIXME", Scope::Everywhere, FINISH),
     ban("XXX", Scope::Everywhere, FINISH),
-    ban("todo!", Scope::Everywhere, FINISH),
-    ban("unimplemented!", Scope::Everywhere, FINISH),
-    ban("not yet implemented", Scope::Everywhere, FINISH),
-    ban("for now", Scope::Everywhere, FINISH),
+    ban("not yet implemented", Scope::Code, FINISH),
+    ban("for now", Scope::Code, FINISH),
     ban("placeholder", Scope::OutsideTheWeb, FINISH),
     ban("#[ignore", Scope::Everywhere, "a test that is not run shows nothing"),
     ban("target_arch", Scope::Page, "clippy checks this code for the host only"),
-    ban("dbg!", Scope::Everywhere, "take it out"),
     ban("/work/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("/tmp/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("/root/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("print!(", Scope::Core, "core has no terminal: return the text"),
     ban("println!(", Scope::Core, "core has no terminal: return the text"),
-    ban("HashMap", Scope::Core, "its order is random: BTreeMap, or a dense index"),
-    ban("HashSet", Scope::Core, "its order is random: BTreeSet, or a dense index"),
-    ban("std::time", Scope::Core, TIME),
-    ban("SystemTime", Scope::Core, TIME),
-    ban("Instant", Scope::Core, TIME),
-    ban("std::thread", Scope::Core, "core is one thread of events"),
-    ban("std::fs", Scope::Core, "files are for front ends"),
-    ban("std::env", Scope::Core, "the environment is for front ends"),
     ban(" rand::", Scope::Core, "use the seeded `SimRng`"),
-    ban(".sin()", Scope::Core, LIBM),
-    ban(".cos()", Scope::Core, LIBM),
-    ban(".tan()", Scope::Core, LIBM),
-    ban(".atan2(", Scope::Core, LIBM),
-    ban(".exp()", Scope::Core, LIBM),
-    ban(".ln()", Scope::Core, LIBM),
-    ban(".log2()", Scope::Core, LIBM),
-    ban(".log10()", Scope::Core, LIBM),
-    ban(".powf(", Scope::Core, LIBM),
-    ban(".powi(", Scope::Core, LIBM),
-    ban(".cbrt()", Scope::Core, LIBM),
-    ban(".hypot(", Scope::Core, LIBM),
 ];
 
 /// The field limit of `Node`, which only composes a server with its cluster state or Sentinel.
@@ -90,6 +69,10 @@ struct File {
 impl File {
     fn is_rust(&self) -> bool {
         self.path.ends_with(".rs")
+    }
+
+    fn is_prose(&self) -> bool {
+        self.path.ends_with(".md") || self.path.ends_with(".po") || self.is_in("web/static/lessons")
     }
 
     fn is_in(&self, folder: &str) -> bool {
@@ -115,37 +98,22 @@ impl File {
     }
 }
 
-/// All text files of the repository, except generated ones and this file.
+/// All text files of the repository, except generated and released ones, and this file.
 fn files() -> Vec<File> {
     let root = &hashslot_core_tests::root();
-    let mut found = Vec::new();
-    collect(root, &mut found);
-    let files = found.into_iter().filter_map(|path| {
+    let files = tracked::files().into_iter().filter_map(|path| {
         let parts = path.strip_prefix(root).unwrap().iter();
         let name: Vec<&str> = parts.map(|part| part.to_str().unwrap()).collect();
         Some(File { path: name.join("/"), text: fs::read_to_string(&path).ok()? })
     });
-    let files: Vec<File> = files.filter(|file| file.path != "tests/core/library/tidy.rs").collect();
+    let is_exempt = |file: &File| {
+        file.name() == "Cargo.lock"
+            || file.is_in("core/catalogue/released/")
+            || file.path == "tests/core/library/tidy.rs"
+    };
+    let files: Vec<File> = files.filter(|file| !is_exempt(file)).collect();
     assert!(files.len() > 300, "only {} files were found", files.len());
     files
-}
-
-fn collect(folder: &Path, found: &mut Vec<PathBuf>) {
-    const WRITTEN_BY_TOOLS: [&str; 5] = [".git", ".tools", "target", "Cargo.lock", "node_modules"];
-    let mut entries: Vec<PathBuf> =
-        fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect();
-    entries.sort();
-    for path in entries {
-        let name = path.file_name().unwrap().to_str().unwrap();
-        if WRITTEN_BY_TOOLS.contains(&name) || path.is_symlink() {
-            continue;
-        }
-        if path.is_dir() {
-            collect(&path, found);
-        } else {
-            found.push(path);
-        }
-    }
 }
 
 /// Asserts that a check finds nothing in any file.
@@ -159,9 +127,10 @@ fn banned_words_are_not_used() {
     nothing(|file| {
         let applies = |ban: &&Ban| match ban.scope {
             Scope::Everywhere => true,
+            Scope::Code => !file.is_prose(),
             Scope::Core => file.is_core(),
             Scope::Page => file.is_core() || file.is_in("web/src/"),
-            Scope::OutsideTheWeb => !file.is_in("web/"),
+            Scope::OutsideTheWeb => !file.is_in("web/") && !file.is_prose(),
         };
         let bans: Vec<&Ban> = BANS.iter().filter(applies).collect();
         let mut found = Vec::new();
@@ -209,21 +178,6 @@ fn examples_have_no_private_addresses() {
         found
             .filter(|word| !file.is_test() && !is_allowed(word))
             .map(|word| format!("{}: {word}: use a name under .example, or 127.0.0.1", file.path))
-            .collect()
-    });
-}
-
-#[test]
-fn nothing_is_unwrapped_outside_of_tests() {
-    nothing(|file| {
-        let is_program = file.is_core() || file.is_in("cli/src/") || file.is_in("web/src/");
-        if !is_program || !file.is_rust() || file.is_test() {
-            return Vec::new();
-        }
-        let lines = file.code().lines().enumerate();
-        lines
-            .filter(|(_, line)| line.contains(".unwrap()"))
-            .map(|(index, _)| format!("{}:{}: say why it must hold", file.path, index + 1))
             .collect()
     });
 }

@@ -5,8 +5,8 @@ use std::path::Path;
 
 /// The folders of `web/src`, from the lowest to the highest.
 const FLOORS: [&str; 5] = ["browser", "lab", "widgets", "screens", "app"];
-/// The code of the task workers. It may use the floors up to `lab`, and no floor may use it.
-const TOOLS: &str = "tools";
+/// The code of the figures' workers. It may use the floors up to `lab`, and no floor may use it.
+const FIGURES: &str = "figures";
 
 /// A module of the web app: its path below the crate, and its code without comments and tests.
 struct Module {
@@ -22,8 +22,7 @@ fn modules() -> Vec<Module> {
 }
 
 fn collect(folder: &Path, path: &[String], found: &mut Vec<Module>) {
-    for entry in fs::read_dir(folder).unwrap() {
-        let file = entry.unwrap().path();
+    for file in hashslot_core_tests::files::entries(folder) {
         let name = file.file_stem().unwrap().to_str().unwrap().to_owned();
         let is_root = name == "mod" || name == "lib";
         let inner = if is_root { path.to_vec() } else { [path, &[name]].concat() };
@@ -63,7 +62,7 @@ impl Module {
     /// The references that break a rule.
     fn violations(&self) -> Vec<String> {
         let height = |floor: &str| FLOORS.iter().position(|it| *it == floor);
-        let own = height(if self.floor() == TOOLS { "lab" } else { self.floor() });
+        let own = height(if self.floor() == FIGURES { "lab" } else { self.floor() });
         let is_upward = |target: &[String]| {
             target[0] != self.floor() && height(&target[0]).is_none_or(|it| Some(it) > own)
         };
@@ -122,7 +121,7 @@ fn read_tree<'a>(text: &'a str, mut path: Vec<String>, found: &mut Vec<Vec<Strin
 fn no_import_points_upward_or_into_another_screen() {
     let modules = modules();
     for module in &modules {
-        assert!(FLOORS.contains(&module.floor()) || module.floor() == TOOLS, "{:?}", module.path);
+        assert!(FLOORS.contains(&module.floor()) || module.floor() == FIGURES, "{:?}", module.path);
     }
     let found: Vec<String> = modules.iter().flat_map(Module::violations).collect();
     assert!(found.is_empty(), "\n{}", found.join("\n"));
@@ -146,7 +145,7 @@ fn only_one_floor_knows_the_responses_and_only_the_tools_know_the_doctor() {
     for module in modules() {
         let (name, has) = (module.path.join("::"), |text| module.code.contains(text));
         assert!(!has("ResponseKind") || module.floor() == "lab", "{name}: use a `Query`");
-        assert!(!has("hashslot_doctor") || module.floor() == TOOLS, "{name}: start a `Task`");
+        assert!(!has("hashslot_doctor") || module.floor() == FIGURES, "{name}: start a `Task`");
     }
 }
 

@@ -5,6 +5,7 @@
 pub mod cluster_manager;
 pub mod commands;
 pub mod external_clients;
+pub mod files;
 pub mod incident;
 pub mod layouts;
 pub mod messages;
@@ -15,6 +16,7 @@ pub mod scripts;
 pub mod seeds;
 pub mod shape;
 pub mod test_lab;
+pub mod tracked;
 pub mod translations;
 pub mod trials;
 

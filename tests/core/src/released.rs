@@ -30,8 +30,7 @@ pub fn stored(kind: &str, ending: &str) -> Vec<PathBuf> {
     let folders = releases().into_iter().map(|release| release.join(kind));
     let mut found: Vec<PathBuf> = folders
         .filter(|folder| folder.is_dir())
-        .flat_map(|folder| fs::read_dir(folder).expect("the folder is readable"))
-        .map(|entry| entry.expect("the folder is readable").path())
+        .flat_map(crate::files::entries)
         .filter(|path| path.extension().is_some_and(|extension| extension == ending))
         .collect();
     found.sort();

@@ -2,6 +2,8 @@
 
 use std::fs;
 
+use crate::files::entries;
+
 /// The seeds of the recorded runs with external clients.
 pub const OUTSIDE_SEEDS: [u64; 3] = [1, 2, 3];
 
@@ -16,9 +18,8 @@ pub struct ScriptFile {
 pub fn scripts() -> Vec<ScriptFile> {
     let folder = crate::root().join("tests/scripts");
     let mut found = Vec::new();
-    for concern in fs::read_dir(&folder).expect("the folder is there") {
-        for file in fs::read_dir(concern.expect("it is readable").path()).expect("it is a folder") {
-            let path = file.expect("it is readable").path();
+    for concern in entries(&folder) {
+        for path in entries(concern) {
             let parts = path.strip_prefix(&folder).expect("it lies there").iter();
             let name: Vec<&str> =
                 parts.map(|part| part.to_str().expect("names are ASCII")).collect();

@@ -17,8 +17,8 @@ use crate::tables::{FAILED, id, table, table_of};
 static REPORTS: LazyLock<Vec<(String, Report<Text>)>> = LazyLock::new(|| {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests");
     let folders = ["samples", "doctor/symptoms/logs"].map(|folder| tests.join(folder));
-    let files = folders.iter().flat_map(|folder| fs::read_dir(folder).unwrap());
-    let stored = files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap());
+    let files = folders.iter().flat_map(crate::files::entries);
+    let stored = files.map(|file| fs::read_to_string(file).unwrap());
     let with_report = |text: String| {
         let report = diagnose(&read(&text));
         (text, report)

@@ -8,6 +8,8 @@ mod compose;
 mod containers;
 mod deployments;
 mod errors;
+#[path = "../../../../tests/core/src/files.rs"]
+mod files;
 mod locales;
 mod outcomes;
 mod pasted;

@@ -74,11 +74,10 @@ const ANSWERS: &[(&str, &str, &[&str])] = &[
 
 fn pastes() -> Vec<(String, String)> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/pastes");
-    let files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap());
-    let read = |file: std::fs::DirEntry| {
-        (file.file_name().into_string().unwrap(), std::fs::read_to_string(file.path()).unwrap())
-    };
-    files.map(read).collect()
+    let paths = crate::files::entries(folder).into_iter();
+    paths
+        .map(|path| (crate::files::name_of(&path), std::fs::read_to_string(path).unwrap()))
+        .collect()
 }
 
 fn first(paste: &Paste) -> Finding {

@@ -12,8 +12,7 @@ const URL: &str = "https://redis.example/learn/";
 
 static OPTIONS: LazyLock<Options> = LazyLock::new(|| {
     let (url, report_url) = (Some(URL.into()), Some("https://redis.example/report".into()));
-    let (build, solutions) = ("0".into(), Solutions::Shown);
-    Options { build, url, report_url, solutions, ..Options::default() }
+    Options { url, report_url, solutions: Solutions::Shown, ..Options::default() }
 });
 pub static FILES: LazyLock<Files> = LazyLock::new(|| render(&OPTIONS, Site::built_in));
 

@@ -7,6 +7,8 @@ mod answers;
 mod built_in;
 mod course;
 mod figures;
+#[path = "../../../../tests/core/src/files.rs"]
+mod files;
 mod languages;
 mod released;
 mod search;
@@ -24,8 +26,15 @@ use hashslot_translation::{Domain, Language, Translation};
 type Files = BTreeMap<String, String>;
 
 /// The files of the web app to which pages link.
-const APP: [&str; 6] =
-    ["favicon.svg", "figure.js", "index.html", "lessons.html", "read.css", "read.js"];
+const APP: [&str; 7] = [
+    "favicon.svg",
+    "figure.js",
+    "index.html",
+    "lessons.html",
+    "old_browser.js",
+    "read.css",
+    "read.js",
+];
 
 fn in_language(options: &Options, language: &'static Language) -> Options {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/translations");

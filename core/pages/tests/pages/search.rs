@@ -27,8 +27,7 @@ fn miss(index: &Index, query: &str, wanted: &str, count: usize) -> Option<String
 #[test]
 fn nine_of_ten_wordings_find_their_answer_among_the_first_three() {
     let pages: Vec<String> = answers().map(|answer| answer.id.path()).collect();
-    let files = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/wordings")).unwrap();
-    for path in files.map(|entry| entry.unwrap().path()) {
+    for path in crate::files::entries(concat!(env!("CARGO_MANIFEST_DIR"), "/tests/wordings")) {
         let text = fs::read_to_string(&path).unwrap();
         let rows: Vec<_> = text.lines().map(|line| line.split_once('\t').unwrap()).collect();
         let language = Language::of_path(path.file_name().unwrap().to_str().unwrap());

@@ -12,6 +12,7 @@ use bytes::Bytes;
 use hashslot_core::base::{SimRng, slot_of_key};
 use hashslot_core::sim::step::{Port, Step};
 use hashslot_core::sim::{Setup, World};
+use hashslot_core_tests::files;
 use hashslot_core_tests::{cluster_manager, root};
 
 use super::apply;
@@ -150,8 +151,8 @@ impl Session {
             answers: None,
             rng: SimRng::from_seed(0),
         };
-        for entry in fs::read_dir(&session.folder).unwrap() {
-            let file = entry.unwrap().file_name().into_string().unwrap();
+        for path in files::entries(&session.folder) {
+            let file = files::name_of(&path);
             let text = session.read(&file).unwrap();
             session.ids.extend(text.lines().filter_map(id_and_port));
             if text.starts_with("$ redis-cli --cluster") || file.ends_with(".wire.txt") {

@@ -49,10 +49,7 @@ pub fn calls_below(folder: &str) -> Vec<MacroCall> {
 }
 
 fn collect_sources(folder: &Path, files: &mut Vec<PathBuf>) {
-    let entries = fs::read_dir(folder).expect("the folder exists");
-    let mut paths: Vec<PathBuf> =
-        entries.map(|entry| entry.expect("it is readable").path()).collect();
-    paths.sort();
+    let mut paths = crate::files::entries(folder);
     paths.retain(|path| path.file_stem().is_some_and(|stem| stem != "tests" && stem != "target"));
     for path in paths {
         if path.is_dir() {

@@ -12,6 +12,7 @@ use hashslot_translation::{
 use polib::message::MessageView;
 
 use super::scripts;
+use crate::files::{entries as entries_of, name_of};
 use crate::messages::{calls_below, table_texts};
 use crate::root;
 
@@ -135,10 +136,9 @@ impl Source {
 
     fn add_scripts(&mut self) {
         let read = |file: &str| fs::read_to_string(root().join(file)).expect("the file is UTF-8");
-        let folder = fs::read_dir(root().join("web/static")).expect("the folder exists");
-        let name = |entry: fs::DirEntry| format!("web/static/{}", entry.file_name().display());
-        let mut files: Vec<String> = folder.flatten().map(name).collect();
-        files.sort();
+        let paths = entries_of(root().join("web/static"));
+        let files =
+            Vec::from_iter(paths.iter().map(|path| format!("web/static/{}", name_of(path))));
         for file in files.iter().filter(|file| file.ends_with(".js")) {
             for forms in scripts::templates(&read(file)) {
                 self.add(Domain::Scripts, file, &forms);

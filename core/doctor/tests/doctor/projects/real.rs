@@ -24,8 +24,7 @@ type Services = BTreeMap<String, BTreeSet<String>>;
 fn slow_samples_are_read_as_compose_reads_them() {
     let mut texts = exported::files().to_vec();
     for folder in ["tests/projects", "tests/deployments", "../../tests/compose/deployments"] {
-        for entry in fs::read_dir(Path::new(CRATE).join(folder)).unwrap() {
-            let path = entry.unwrap().path();
+        for path in crate::files::entries(Path::new(CRATE).join(folder)) {
             let path = if path.is_dir() { path.join("compose.yaml") } else { path };
             let text = fs::read_to_string(path).unwrap();
             let header = if text.starts_with("==> ") { "" } else { "==> compose.yaml <==\n" };

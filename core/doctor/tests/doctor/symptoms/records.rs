@@ -18,8 +18,8 @@ pub fn assert_order_decides_nothing(paste: &Paste, text: &str) {
 
 /// The texts of the files in a folder of this crate, sorted.
 fn texts_in(folder: &str) -> Vec<String> {
-    let entries = Path::new(env!("CARGO_MANIFEST_DIR")).join(folder).read_dir().unwrap();
-    let files = entries.map(|entry| entry.unwrap().path()).filter(|path| path.is_file());
+    let entries = crate::files::entries(Path::new(env!("CARGO_MANIFEST_DIR")).join(folder));
+    let files = entries.into_iter().filter(|path| path.is_file());
     let mut texts = Vec::from_iter(files.map(|path| std::fs::read_to_string(path).unwrap()));
     texts.sort();
     texts
