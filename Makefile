@@ -14,9 +14,9 @@ CLIENTS ?=
 help: ## List these targets
 	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 14
 
-run: ## Build the lab, serve it, and open it in the browser
+run: ## Open the lab in the browser, and build it meanwhile
 	@.ci/setup build
-	@[ -e target/site/index.html ] || echo "Building the lab (several minutes, only the first time) ..."
+	@[ -e target/site/index.html ] || echo "The front page opens in about a minute, and shows the progress of the rest."
 	cargo run --package xtask -- run $(ARGS)
 
 watch: ## The same, and update the page whenever a lesson, a style sheet or its code changes

@@ -10,20 +10,22 @@ const strict = {
   "prefer-const": "error",
 };
 
+const WORKERS = "web/static/{figure_worker,sw,task_worker,worker}.js";
+
 export default [
   {
     files: [
-      "web/static/{boot,intro,language,lessons,page,read,search,storage,study}.js",
-      "web/static/{figure,figure_engine,figure_patch}.js",
+      "web/static/*.js",
       "cli/src/course/scorm.js",
       "tests/src/**/*.js",
       ".ci/xtask/src/*.js",
     ],
+    ignores: [WORKERS],
     languageOptions: { globals: globals.browser },
     rules: strict,
   },
   {
-    files: ["web/static/{figure_worker,sw,worker}.js"],
+    files: [WORKERS],
     languageOptions: { globals: { ...globals.worker, ...globals.serviceworker } },
     rules: strict,
   },

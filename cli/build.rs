@@ -25,7 +25,7 @@ fn main() -> io::Result<()> {
         // Backdate it where the system allows, or cargo sees a change and compiles the crate again.
         let _ = fs::File::open(&site).and_then(|folder| folder.set_modified(UNIX_EPOCH));
     }
-    // `index.html` has a hash of all embedded files. The directory also gets the static pages,
+    // `index.html` has the hash of the manifest. The directory also gets the static pages,
     // which this program writes, and which must not cause a rebuild.
     let index = site.join("index.html");
     println!("cargo::rerun-if-changed={}", if index.exists() { &index } else { &site }.display());
@@ -131,14 +131,30 @@ fn write_file(path: &Path, out: &Path, table: &mut String) -> io::Result<()> {
     Ok(())
 }
 
-/// Whether this is a release build. Maximum compression takes half a minute, so debug builds skip
-/// it.
-fn is_release_build() -> bool {
-    env_var("PROFILE") == "release"
+/// The effort of compression, which follows that of the compiler.
+enum Effort {
+    /// A debug build.
+    Least,
+    /// `make install` and `cargo install`.
+    Usual,
+    /// The packages. This takes more than a minute.
+    Most,
+}
+
+fn effort() -> Effort {
+    match (env_var("PROFILE").as_str(), env_var("OPT_LEVEL").as_str()) {
+        ("release", "3") => Effort::Most,
+        ("release", _) => Effort::Usual,
+        _ => Effort::Least,
+    }
 }
 
 fn brotli(plain: &[u8]) -> io::Result<Vec<u8>> {
-    let quality = if is_release_build() { 11 } else { 2 };
+    let quality = match effort() {
+        Effort::Least => 2,
+        Effort::Usual => 6,
+        Effort::Most => 11,
+    };
     let mut packed = Vec::new();
     let settings = brotli::enc::BrotliEncoderParams {
         quality,
@@ -151,7 +167,11 @@ fn brotli(plain: &[u8]) -> io::Result<Vec<u8>> {
 }
 
 fn gzip(plain: &[u8]) -> io::Result<Vec<u8>> {
-    let level = if is_release_build() { 9 } else { 1 };
+    let level = match effort() {
+        Effort::Least => 1,
+        Effort::Usual => 6,
+        Effort::Most => 9,
+    };
     let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::new(level));
     packer.write_all(plain)?;
     packer.finish()

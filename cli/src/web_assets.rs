@@ -2,6 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
+use hashslot_manifest::Manifest;
 use hashslot_translation::{Domain, Language, Translation};
 
 /// One file of the web app, plain and compressed.
@@ -31,11 +32,13 @@ pub fn find(path: &str) -> Option<&'static File> {
     FILES.iter().find(|file| file.name == name)
 }
 
-/// Returns the build ID of the embedded web app.
-pub fn build() -> &'static str {
-    let index = find("").and_then(|file| std::str::from_utf8(file.plain).ok()).unwrap_or_default();
-    let named = index.split("data-build=\"").nth(1).and_then(|rest| rest.split('"').next());
-    named.unwrap_or_default()
+/// Returns the manifest of the embedded web app, which is empty if there is none.
+pub fn manifest() -> Arc<Manifest> {
+    static MANIFEST: LazyLock<Arc<Manifest>> = LazyLock::new(|| {
+        let file = FILES.iter().find(|file| Manifest::is_file_name(file.name));
+        Arc::new(file.and_then(|file| Manifest::from_json(file.plain)).unwrap_or_default())
+    });
+    MANIFEST.clone()
 }
 
 /// Returns the translation in the embedded PO files of a language.
@@ -64,7 +67,7 @@ pub fn media_type(name: &str) -> &'static str {
         Some("css") => "text/css; charset=utf-8",
         Some("js") => "text/javascript; charset=utf-8",
         Some("json") => "application/json",
-        Some("md" | "po") => "text/plain; charset=utf-8",
+        Some("md" | "po" | "txt") => "text/plain; charset=utf-8",
         Some("svg") => "image/svg+xml",
         Some("wasm") => "application/wasm",
         _ => "application/octet-stream",

@@ -1,10 +1,10 @@
 //! The browser lab.
 //!
 //! One wasm module runs in three places: on the main thread (`start_page`), in the Web Worker that
-//! simulates (`start_worker`), and in the workers of studies, Diagnose and the editor (`tools`).
-//! The main thread compiles it once and posts it to the workers. They share no memory: they
-//! exchange numbered requests and responses as bytes, so a long simulation never blocks the UI, and
-//! the same UI can show a cluster that a server runs for real clients.
+//! simulates (`start_worker`), and in the workers of live figures (`figures`). The main thread
+//! compiles it once and posts it to the workers. They share no memory: they exchange numbered
+//! requests and responses as bytes, so a long simulation never blocks the UI, and the same UI can
+//! show a cluster that a server runs for real clients. The tools are in `web/task-worker`.
 //!
 //! ```text
 //! app       the root, the header, the router and the arrangement of the panels
@@ -14,28 +14,30 @@
 //! browser   storage, locale, files, the document
 //! ```
 //!
-//! Imports point down this list. `tools`, the code of the task workers, stands beside `app`.
+//! Imports point down this list. `figures` stands beside `app`.
 //!
 //! The UI contains no Redis logic: it sends the user's requests and renders the responses. The
 //! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
 
 mod app;
 mod browser;
+mod figures;
 mod lab;
 mod screens;
-mod tools;
 mod widgets;
 
+use hashslot_catalogue::Catalogue;
+use wasm_bindgen::UnwrapThrowExt;
 use wasm_bindgen::prelude::wasm_bindgen;
 
-use browser::{catalogue, crash, locale, storage};
+use browser::{crash, locale, storage};
 use lab::worker;
 use lab::worlds::ServerMode;
 
-/// Runs when the module is instantiated, on the main thread and in every worker.
-#[wasm_bindgen(start)]
-fn initialize() {
-    catalogue::install();
+/// Installs the catalogue of the built-in lessons. Called first, in every thread.
+#[wasm_bindgen]
+pub fn install_catalogue(encoded: String) {
+    Catalogue::decode(encoded.leak()).expect_throw("the site task wrote the catalogue").install();
 }
 
 /// Sets the language, from the names and texts of its PO files. Called once, by `page.js`, before

@@ -1,8 +1,8 @@
-// Brings the live figures of a page to life. The worker simulates and draws; this script reads the
+// Brings the live figures of a page to life. A worker simulates and draws; this script reads the
 // controls, keeps the time, and shows each frame. No figure has code of its own.
-import { call, load } from "./figure_engine.js?BUILD_OF_THE_SITE";
-import { patch } from "./figure_patch.js?BUILD_OF_THE_SITE";
-import { t } from "./language.js?BUILD_OF_THE_SITE";
+import { Engine, load } from "./figure_engine.js";
+import { patch } from "./figure_patch.js";
+import { t } from "./language.js";
 
 const TICK_MS = 100;
 // The same query as in figure.css.
@@ -19,8 +19,8 @@ class LiveFigure {
   /** @param {HTMLElement} root */
   constructor(root) {
     this.root = root;
-    this.definition = root.dataset.figure;
-    this.figure = JSON.parse(this.definition);
+    this.engine = new Engine(root.dataset.figure);
+    this.figure = JSON.parse(root.dataset.figure);
     this.sentence = root.querySelector(".live-sentence");
 
     // A page to read downloads the module only for a reader who touches a figure.
@@ -146,10 +146,10 @@ class LiveFigure {
       const isNarrow = narrow.matches;
       const time = isTick && this.isPlaying ? [["elapse", TICK_MS]] : [];
       const calls = [...time, ...this.queue.splice(0), ["frame", isNarrow]];
-      this.show(await call(this.definition, calls), isNarrow, position);
+      this.show(await this.engine.call(calls), isNarrow, position);
 
       if (isTick && !this.isPrepared && !this.queue.length) {
-        this.isPrepared = !(await call(this.definition, [["prepare"]]));
+        this.isPrepared = !(await this.engine.call([["prepare"]]));
       }
     } catch (error) {
       this.fail(error);
@@ -194,6 +194,7 @@ class LiveFigure {
   /** @param {unknown} error */
   fail(error) {
     console.info("A figure has stopped.", error);
+    this.engine.stop();
     this.queue = [];
     this.isAwake = false;
     this.setPlaying(false);
@@ -217,7 +218,7 @@ class LiveFigure {
     const tab = window === top ? window : (open() ?? window);
     this.root.ariaBusy = "true";
     try {
-      const link = await call(this.definition, [...this.queue.splice(0), ["sandbox_link"]]);
+      const link = await this.engine.call([...this.queue.splice(0), ["sandbox_link"]]);
       tab.location.href = new URL(`index.html#${link}`, import.meta.url);
       this.root.ariaBusy = "false";
     } catch (error) {

@@ -1,61 +1,66 @@
-// The connection to the one worker of a page's live figures. The first call downloads the module.
+// The connection to the worker of a live figure. Each figure has its own, so that a slow one holds
+// up no other. They share one compiled module, which the first of them downloads.
+import { loadModule } from "./modules.js";
 
-/** @typedef {[method: string, argument?: unknown]} Call A call of web/figures. */
+/** @typedef {[method: string, argument?: unknown]} Call A call of `web/src/figures.rs`. */
 
-/** @type {Map<number, {resolve: (result: unknown) => void, reject: (error: Error) => void}>} */
-const pending = new Map();
-let lastId = 0;
-/** @type {Promise<{worker: Worker, module: WebAssembly.Module}> | undefined} */
-let engine;
+const root = document.documentElement;
 
-/** @param {string} file */
-const urlOf = (file) => new URL(`${file}?BUILD_OF_THE_SITE`, import.meta.url);
-
-/** @returns {Promise<WebAssembly.Module>} */
-async function compile() {
-  const response = await fetch(urlOf("figures_bg.wasm"));
-  // Streaming needs the right media type, which not every file server sends.
-  return response.headers.get("Content-Type") === "application/wasm"
-    ? WebAssembly.compileStreaming(response)
-    : WebAssembly.compile(await response.arrayBuffer());
+/** @param {number} share */
+function showProgress(share) {
+  root.dataset.loading = "";
+  root.style.setProperty("--loaded", share);
 }
 
-async function start() {
-  const name = document.documentElement.lang;
-  const worker = new Worker(urlOf("figure_worker.js"), { type: "module", name });
-  worker.addEventListener("message", ({ data: { id, result, error } }) => {
-    if (error) pending.get(id).reject(new Error(error));
-    else pending.get(id).resolve(result);
-    pending.delete(id);
-  });
+/** Resolves when the module has arrived. figure.css shows the progress. */
+export const load = () =>
+  loadModule("hashslot", showProgress).finally(() => delete root.dataset.loading);
 
-  const failure = new Promise((_, reject) => worker.addEventListener("error", reject));
-  failure.catch(() => {
-    engine = undefined;
-    pending.forEach(({ reject }) => reject(new Error("the worker did not start")));
-  });
-  try {
-    return { worker, module: await Promise.race([compile(), failure]) };
-  } catch (error) {
-    // The next touch tries again.
-    engine = undefined;
-    worker.terminate();
-    throw error;
+export class Engine {
+  /** @type {Map<number, {resolve: (result: unknown) => void, reject: (error: Error) => void}>} */
+  #pending = new Map();
+  #lastId = 0;
+  /** @type {Worker | undefined} */
+  #worker;
+  #definition;
+
+  /** @param {string} definition */
+  constructor(definition) {
+    this.#definition = definition;
   }
-}
 
-/** Starts the worker, unless it runs, and resolves when the module has arrived. */
-export const load = () => (engine ??= start());
+  /**
+   * Makes the calls on the figure, in order, and returns the result of the last.
+   * @param {Call[]} calls
+   * @returns {Promise<unknown>}
+   */
+  async call(calls) {
+    const lab = await load();
+    const id = ++this.#lastId;
+    (this.#worker ??= this.#start(lab)).postMessage({ id, calls });
+    return new Promise((resolve, reject) => this.#pending.set(id, { resolve, reject }));
+  }
 
-/**
- * Makes the calls on a figure, in order, and returns the result of the last.
- * @param {string} definition
- * @param {Call[]} calls
- * @returns {Promise<unknown>}
- */
-export async function call(definition, calls) {
-  const { worker, module } = await load();
-  const id = ++lastId;
-  worker.postMessage({ id, module, definition, calls });
-  return new Promise((resolve, reject) => pending.set(id, { resolve, reject }));
+  /** Ends the worker. The next call starts the figure afresh. */
+  stop() {
+    this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#pending.forEach(({ reject }) => reject(new Error("the worker has ended")));
+    this.#pending.clear();
+  }
+
+  /** @param {import("./modules.js").Loaded} lab */
+  #start(lab) {
+    const script = new URL("figure_worker.js", import.meta.url);
+    const worker = new Worker(script, { type: "module", name: root.lang });
+    worker.addEventListener("error", () => this.stop());
+    worker.addEventListener("message", ({ data: { id, result, error } }) => {
+      if (error) this.#pending.get(id).reject(new Error(error));
+      else this.#pending.get(id).resolve(result);
+      this.#pending.delete(id);
+    });
+
+    worker.postMessage({ lab, definition: this.#definition });
+    return worker;
+  }
 }

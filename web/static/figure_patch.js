@@ -1,5 +1,5 @@
 // Updates an SVG in place, so that the focus, a press under way and transitions survive a frame.
-// Build: BUILD_OF_THE_SITE.
+//
 
 /**
  * Gives `old` the attributes and the descendants of `next`, which is taken apart.

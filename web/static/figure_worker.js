@@ -1,10 +1,7 @@
-// The worker that simulates and draws all live figures of a page. It answers each message of
-// figure.js with the result of that message's last call.
-import init, { Figure, Locale, isOfBuild } from "./figures.js?BUILD_OF_THE_SITE";
+// The worker that simulates and draws one live figure. Its first message has the compiled module and
+// the figure's definition. It answers each later one with the result of that message's last call.
+import { instantiate } from "./instantiate.js";
 
-/** @type {Map<string, Figure>} */
-const figures = new Map();
-/** @type {Promise<Locale> | undefined} */
 let started;
 
 // The worker's name is the page's language. Its messages load beside the module.
@@ -13,18 +10,21 @@ const messages =
     ? ""
     : fetch(`messages.${self.name}.po`).then((response) => response.text(), () => "");
 
-/** @param {WebAssembly.Module} module */
-async function start(module) {
-  await init({ module_or_path: module });
-  if (!isOfBuild("BUILD_OF_THE_SITE")) throw new Error("the server has another version now");
-  return new Locale(self.name, await messages);
+/** @param {{lab: import("./modules.js").Loaded, definition: string}} first */
+async function start({ lab, definition }) {
+  const { Figure, Locale } = await instantiate(lab);
+  return { figure: new Figure(definition), locale: new Locale(self.name, await messages) };
 }
 
-addEventListener("message", async ({ data: { id, module, definition, calls } }) => {
+addEventListener("message", async ({ data }) => {
+  if (!started) {
+    started = start(data);
+    return;
+  }
+
+  const { id, calls } = data;
   try {
-    const locale = await (started ??= start(module));
-    if (!figures.has(definition)) figures.set(definition, new Figure(definition));
-    const figure = figures.get(definition);
+    const { figure, locale } = await started;
     const results = calls.map(([method, argument]) => figure[method](argument, locale));
     postMessage({ id, result: results.at(-1) });
   } catch (error) {

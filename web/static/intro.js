@@ -1,5 +1,5 @@
 // Shows the first paragraphs of the lesson while the wasm module loads, and for level 1 a picture
-// of its stage. The site task writes both into intros.json. Build: BUILD_OF_THE_SITE.
+// of its stage. The site task writes both into intros.json.
 
 // The id of the lesson that is about to open, if it is known without the simulator.
 function lessonId(offer, unnamed) {
@@ -13,7 +13,7 @@ function lessonId(offer, unnamed) {
 
 // `offered` resolves to the server's mode; after that, `lastLesson()` is valid.
 export async function showIntro(offered, lastLesson) {
-  const { first, picture, lessons } = await (await fetch("intros.json?BUILD_OF_THE_SITE")).json();
+  const { first, picture, lessons } = await (await fetch("intros.json")).json();
   const intros = new Map(lessons);
   const id = lessonId(await offered, lastLesson() ?? first);
   const boot = document.querySelector("#app > .boot");

@@ -1,6 +1,6 @@
 // The language of a page, and the translation of the scripts' own texts. The lab has one address
 // for all languages. A static page has one for each, and its English one leads to the reader's.
-import { prefixOf, read, write } from "./storage.js?BUILD_OF_THE_SITE";
+import { prefixOf, read, write } from "./storage.js";
 
 const ROOT = new URL(".", import.meta.url);
 const ENGLISH = "en";
@@ -11,7 +11,7 @@ const OFFERED = [ENGLISH, ...TRANSLATED];
 // A choice belongs to the site, not to one student or class.
 const PREFIX = prefixOf();
 const TAB_KEY = `${PREFIX}language`;
-// The PO files that the wasm module reads. sw.js lists them too.
+// The PO files that the wasm module reads.
 const LAB_FILES = ["messages.po", "levels.po", "incidents.po", "lessons.po", "answers.po"];
 const PLURAL_CATEGORIES = ["zero", "one", "two", "few", "many", "other"];
 
@@ -59,6 +59,8 @@ const isLab = document.querySelector("#app") !== null;
 
 export const LANGUAGE = isLab ? preferred : document.documentElement.lang;
 export const IS_TRANSLATED = TRANSLATED.includes(LANGUAGE);
+/** The languages that this reader may switch to, whose texts are stored for offline use. */
+export const READER_LANGUAGES = [LANGUAGE, preferred, ...requested.map(offerFor)];
 
 /**
  * The path of a file in the page's language, as `Language::path` makes it.
@@ -197,9 +199,26 @@ function followPreference() {
   }
 }
 
+// Translates the notice of old_browser.js, which cannot import this module.
+function translateOldBrowserNotice() {
+  const notice = document.querySelector("#old-browser");
+  const texts = {
+    styles: t(
+      "This browser is too old for hashslot, so its pictures may look wrong. Use Safari 16.2, Firefox 121, Chrome 111, or a later version.",
+    ),
+    wasm: t(
+      "This browser has no WebAssembly, so the simulator cannot run. Allow it for this site, or use a current Safari, Firefox or Chrome.",
+    ),
+  };
+  if (notice) notice.textContent = texts[notice.dataset.lacks];
+}
+
+// A page must have only one entry module that imports this one: WebKit would run a second before
+// this `await` has ended.
 try {
   if (IS_TRANSLATED) Object.assign(messages, JSON.parse((await fetchText("scripts.json")) || "{}"));
 } catch (error) {
   reportFile(pathOf("scripts.json"), error.message);
 }
+translateOldBrowserNotice();
 if (!isLab) followPreference();

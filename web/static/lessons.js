@@ -1,9 +1,10 @@
 // The course page: progress and pictures. Progress comes from the lab's browser storage;
-// without storage, the static HTML is left unchanged. Build: BUILD_OF_THE_SITE.
-import { load } from "./figure_engine.js?BUILD_OF_THE_SITE";
-import { IS_TRANSLATED, pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
-import "./search.js?BUILD_OF_THE_SITE";
-import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js?BUILD_OF_THE_SITE";
+// without storage, the static HTML is left unchanged.
+import { IS_TRANSLATED, pathOf, t, tn } from "./language.js";
+import { urlOf } from "./modules.js";
+import { keepForOffline } from "./offline.js";
+import "./search.js";
+import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js";
 
 const STATES = { done: t("\u2713 done"), begun: t("started") };
 const STARS = 3;
@@ -156,7 +157,8 @@ const parseSvg = (text) => new DOMParser().parseFromString(text, "text/html").qu
 
 // A frame without a picture releases its reserved space.
 async function showPictures() {
-  const { chapters = [] } = await fetch(`${pathOf("stages.json")}?BUILD_OF_THE_SITE`)
+  const { chapters = [] } = await urlOf(pathOf("stages.json"))
+    .then(fetch)
     .then((answer) => answer.json())
     .catch(() => ({}));
   document.querySelectorAll(".course-chapter .course-picture").forEach((frame, at) => {
@@ -165,21 +167,29 @@ async function showPictures() {
   });
 }
 
+// Safari erases the storage of a site that has not been used for seven days, unless it is persistent.
+async function warnOfErasure() {
+  if (!navigator.vendor?.startsWith("Apple") || read("last") === null) return;
+  if (await navigator.storage?.persist?.()) return;
+
+  const note = Object.assign(document.createElement("p"), { id: "erasure" });
+  note.textContent = t(
+    "This browser may erase your progress after seven days without a visit. To keep your place in a lesson, use Share and save its link.",
+  );
+  document.querySelector("#progress").after(note);
+}
+
 migrate((last) => isBuiltIn || itemOf(last.key) || items.some((item) => isVariant(last, item)));
 // Navigating back restores this page from the back/forward cache, with outdated progress.
 addEventListener("pageshow", showProgress);
 addEventListener("hashchange", showStars);
 showProgress();
+warnOfErasure();
 
 // The module of the figures comes first, so that nothing else competes for a slow network.
 if (isBuiltIn) {
+  const [{ load }] = await Promise.all([import("./figure_engine.js"), import("./figure.js")]);
   await load().catch(() => {});
   showPictures();
 }
-
-// Caches the site for offline use. Where the browser allows no service worker, see page.js.
-try {
-  navigator.serviceWorker?.register("sw.js").catch(() => {});
-} catch (error) {
-  console.info("Nothing is kept for when there is no network.", error.message);
-}
+keepForOffline();

@@ -1,12 +1,14 @@
-// Starts the wasm module on the main thread. The compiled module is posted to the worker, so that
-// it is downloaded and compiled only once. boot.js reports any failure here.
-import init, * as lab from "./hashslot.js?BUILD_OF_THE_SITE";
-import { showIntro } from "./intro.js?BUILD_OF_THE_SITE";
-import * as language from "./language.js?BUILD_OF_THE_SITE";
-import "./search.js?BUILD_OF_THE_SITE";
-import { PREFIX, STUDENT, migrate, prefixOf, read } from "./storage.js?BUILD_OF_THE_SITE";
+// Starts the wasm module on the main thread. boot.js reports any failure here.
+import { instantiate } from "./instantiate.js";
+import { showIntro } from "./intro.js";
+import * as language from "./language.js";
+import { loadModule } from "./modules.js";
+import { keepForOffline } from "./offline.js";
+import "./search.js";
+import { PREFIX, STUDENT, migrate, prefixOf, read } from "./storage.js";
+import { workersOf } from "./workers.js";
 
-const { build, kept } = document.documentElement.dataset;
+const { kept } = document.documentElement.dataset;
 const PATIENCE_MS = 5000;
 
 const { LANGUAGE, t } = language;
@@ -19,12 +21,12 @@ window.chooseLanguage = (tag) => {
 
 // Translates the texts of index.html.
 function translateFrame() {
-  const boot = document.querySelector("#app .boot[role=status]");
+  const boot = document.querySelector("#app .boot[role=status] span");
   if (boot) boot.textContent = t("Starting the simulator ...");
   const texts = {
     h2: t("The lab has stopped because of an error"),
-    p: t("This is a bug in hashslot. You did nothing wrong. Reload the page to continue."),
-    button: t("Reload the page"),
+    p: t("This is a bug in hashslot. You did nothing wrong, and your work is kept."),
+    button: t("Go on from the last action"),
     a: t("Choose another lesson"),
   };
   const report = document.querySelector("#crashed").content;
@@ -100,33 +102,31 @@ async function offer(worlds) {
   return served ? "cluster" : written ? "lesson" : "page";
 }
 
-const worlds = fetchWorlds();
-const isLeaving = await wantsCoursePage(worlds);
-if (isLeaving) {
-  // The lab must not start: boot.js would take its aborted download for a failure and reload.
-  location.replace(language.pathOf("lessons.html"));
-} else {
+/** @param {number} share */
+function showProgress(share) {
+  const bar = document.querySelector("#app .boot progress");
+  if (bar) bar.value = share;
+}
+
+async function start(worlds) {
+  const loaded = loadModule("hashslot", showProgress);
   const offered = offer(worlds);
   const translations = language.fetchLabFiles();
   // The intro is English, and optional: ignore a failure.
   if (language.IS_TRANSLATED) translateFrame();
   else showIntro(offered, lastLesson).catch(() => {});
-  await init({ module_or_path: fetch("hashslot_bg.wasm?BUILD_OF_THE_SITE") });
-  const isOneBuild = build === "BUILD_OF_THE_SITE" && lab.isOfBuild(build);
-  if (!isOneBuild) throw new Error("files of two builds");
+
+  const lab = await instantiate(await loaded);
+  window.workers = workersOf(await loaded);
   lab.set_language(LANGUAGE, ...(await translations));
   for (const error of lab.po_errors()) language.reportFile(...error);
   lab.start_page(await offered);
+
+  // A class or a real cluster is of no use without its server.
+  const { class: id, real } = await worlds;
+  if (!id && !real) keepForOffline();
 }
 
-// Registers the service worker for offline use. The app works without it: it is unavailable on
-// remote pages over plain HTTP, and in some frames even accessing the property throws. A class or
-// a real cluster is of no use without its server. The course page registers it after its own downloads.
-try {
-  const { class: id, real } = await worlds;
-  if (!id && !real && !isLeaving) {
-    navigator.serviceWorker?.register("sw.js").catch(() => {});
-  }
-} catch (error) {
-  console.info("Nothing is kept for when there is no network.", error.message);
-}
+const worlds = fetchWorlds();
+if (await wantsCoursePage(worlds)) location.replace(language.pathOf("lessons.html"));
+else if (typeof WebAssembly === "object") await start(worlds);

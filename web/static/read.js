@@ -1,7 +1,7 @@
 // The optional script of the static pages: the search, Copy buttons, and the lab's theme.
-import { t } from "./language.js?BUILD_OF_THE_SITE";
-import "./search.js?BUILD_OF_THE_SITE";
-import { applyTheme } from "./storage.js?BUILD_OF_THE_SITE";
+import { t } from "./language.js";
+import "./search.js";
+import { applyTheme } from "./storage.js";
 
 /**
  * Copies the text of an element. If the browser refuses, the text stays selected.
@@ -35,4 +35,4 @@ function addCopyButton(block) {
 
 applyTheme();
 document.querySelectorAll(".answer pre.code").forEach(addCopyButton);
-if (document.querySelector(".live-figure")) import("./figure.js?BUILD_OF_THE_SITE");
+if (document.querySelector(".live-figure")) import("./figure.js");

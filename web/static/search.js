@@ -1,6 +1,8 @@
 // The search dialog of every page. An element with `data-search` opens it; only then are the
 // engine (`core/search`) and the documents fetched. A query never leaves the browser.
-import { IS_TRANSLATED, LANGUAGE, pathOf, t, tn } from "./language.js?BUILD_OF_THE_SITE";
+import { IS_TRANSLATED, LANGUAGE, pathOf, t, tn } from "./language.js";
+import { allEntries } from "./manifest.js";
+import { urlOf } from "./modules.js";
 
 const ROOT = new URL(".", import.meta.url);
 const HITS_MAX = 8;
@@ -55,9 +57,11 @@ let engine;
 /** @returns {Promise<Engine>} */
 async function loadEngine() {
   statusLine.textContent = t("Loading the search ...");
+  // In `make run`, this waits until the documents are built.
+  await allEntries();
   const [bindings, wasm, documents] = await Promise.all([
-    import("./search_engine.js?BUILD_OF_THE_SITE"),
-    fetch(new URL("search_engine_bg.wasm?BUILD_OF_THE_SITE", ROOT)),
+    import(await urlOf("search_engine.js")),
+    fetch(await urlOf("search_engine_bg.wasm")),
     fetch(new URL(pathOf("read/search.json"), ROOT), { cache: "no-cache" }),
   ]);
   await bindings.default({ module_or_path: wasm });

@@ -1,6 +1,6 @@
 // The keys of localStorage. All sites of an origin share it, and so do all students at one
 // computer. Each key therefore has a prefix: the site's path and, on a learning platform, the
-// student and the attempt. The wasm module writes the values. Build: BUILD_OF_THE_SITE.
+// student and the attempt. The wasm module writes the values.
 const SITE = new URL(".", import.meta.url).pathname;
 // Earlier versions used this one prefix for all sites and students.
 export const LEGACY = "hashslot ";
@@ -40,6 +40,17 @@ export function applyTheme() {
 
 // "done", "begun" or undefined.
 export const stateOf = (key, prefix = PREFIX) => read(`lesson ${key}`, prefix)?.split(" ", 1)[0];
+
+/**
+ * Whether any student of this browser has opened a lesson, here or under the legacy prefix.
+ * @param {string} key
+ * @returns {boolean}
+ */
+export function hasOpened(key) {
+  const isOfLesson = (name) =>
+    name.endsWith(` lesson ${key}`) || (name.endsWith(" last") && read(name, "") === key);
+  return Object.keys(localStorage).some((name) => name.startsWith(LEGACY) && isOfLesson(name));
+}
 
 // Key and title of each started lesson that is not built in.
 export function ownLessons(prefix = PREFIX) {

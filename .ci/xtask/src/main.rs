@@ -1,9 +1,12 @@
 //! Build tasks that are too involved for the Makefile.
 
 mod api;
+mod assets;
+mod compile;
 mod intro;
 mod lessons;
 mod pages;
+mod run;
 mod server;
 mod site;
 mod translations;
@@ -18,7 +21,7 @@ use anyhow::{Context, Result, bail, ensure};
 
 use lessons::Lessons;
 use server::Options;
-use site::Site;
+use site::{Site, Sources};
 use wasm::{Modules, Profile};
 
 const USAGE: &str = "\
@@ -27,7 +30,7 @@ usage: cargo xtask TASK
   site               build the page into target/site
   site --wasm-pack   the same with wasm-pack, as for the packages; fails if the result differs
   pages              add the static pages to target/site
-  run [OPTIONS]      build the page and serve it; the options are those of `hashslot serve`
+  run [OPTIONS]      serve the page while it is built; the options are those of `hashslot serve`
   watch [OPTIONS]    the same, and rebuild on every change; --port and --no-open only
   api COMMIT         add the exported Rust names to the released ones, as those of COMMIT";
 
@@ -44,25 +47,18 @@ fn main() -> ExitCode {
 
 fn run(args: &[&str]) -> Result<()> {
     match args {
-        ["site"] => write_site(&wasm::build(Profile::Shipped)?),
+        ["site"] => write_site(&wasm::build_all(Profile::Shipped)?),
         ["site", "--wasm-pack"] => {
-            let packed = wasm::build_with_wasm_pack()?;
-            let tested = wasm::build(Profile::Shipped)?;
-            ensure!(packed == tested.lab, "wasm-pack built another page than the tested one");
-            write_site(&Modules { lab: packed, ..tested })
+            let tested = wasm::build_all(Profile::Shipped)?;
+            let is_same = wasm::build_with_wasm_pack()? == tested[wasm::LAB.name];
+            ensure!(is_same, "wasm-pack built another page than the tested one");
+            write_site(&tested)
         }
-        ["pages"] => pages::build(),
-        ["run", args @ ..] => {
-            write_site(&wasm::build(Profile::Shipped)?)?;
-            match Options::parse(args) {
-                Some(options) => {
-                    let listener = server::announce(&options)?;
-                    pages::build_in_background();
-                    server::serve(listener, &site_dir(), pages::routes())
-                }
-                None => serve_with_cli(args),
-            }
-        }
+        ["pages"] => pages::build(&drop),
+        ["run", args @ ..] => match Options::parse(args) {
+            Some(options) => run::run(&options),
+            None => serve_with_cli(args),
+        },
         ["watch", args @ ..] => {
             watch::run(&Options::parse(args).context("watch takes only --port N and --no-open")?)
         }
@@ -76,13 +72,15 @@ fn run(args: &[&str]) -> Result<()> {
 }
 
 fn write_site(modules: &Modules) -> Result<()> {
-    Site::assemble(modules, &Lessons::read()?)?.write(&site_dir())
+    Site::assemble(&Sources::read(Lessons::read()?)?, modules)?.write(&site_dir())
 }
 
 /// Builds the CLI and runs `hashslot serve`. On Unix it replaces this process, so that it gets the
 /// signals.
 fn serve_with_cli(args: &[&str]) -> Result<()> {
     eprintln!("These options need the program, which takes a few minutes to build the first time.");
+    write_site(&wasm::build_all(Profile::Shipped)?)?;
+
     let mut command = cargo();
     command.args(["run", "--bin", "hashslot", "--", "serve"]).args(args);
     #[cfg(unix)]

@@ -1,25 +1,32 @@
 //! The static pages of `target/site`. They come from runs of the native simulator, so they are
-//! written after the lab is served.
+//! written last.
 
-use std::{fs, thread};
+use std::path::Path;
+use std::process::Command;
+use std::{env, fs};
 
-use anyhow::Result;
-use axum::Router;
-use axum::http::StatusCode;
-use axum::response::{Html, IntoResponse, Response};
-use axum::routing::get;
-use tower_http::services::ServeDir;
+use anyhow::{Context, Result};
+use hashslot_manifest::{Manifest, has_hash};
 
-use crate::{cargo, execute, root, site_dir, target_dir};
+use crate::compile::{self, OnProgress};
+use crate::site::{entries, manifest_in, read};
+use crate::{cargo, execute, site_dir, target_dir};
 
 /// The folder of the static pages within a site.
 pub const FOLDER: &str = "read";
 
 /// Builds the core natively, and adds the static pages to the site.
-pub fn build() -> Result<()> {
+pub fn build(on_progress: OnProgress) -> Result<()> {
+    // Selecting the package would change features, and `make test` would compile the core again.
+    let mut command = cargo();
+    command.args(["build", "--bin", "write-pages"]).env("CARGO_TARGET_DIR", target_dir());
+    compile::run(&mut command, &["hashslot-pages"], on_progress)?;
+
+    let manifest = manifest_in(&site_dir())?.context("the lab is not built: run `make site`")?;
+    let program = target_dir().join(format!("debug/write-pages{}", env::consts::EXE_SUFFIX));
     let (published, folder) = (target_dir().join("pages"), site_dir().join(FOLDER));
-    let args = ["run", "--quiet", "--bin", "write-pages", "--"];
-    execute(cargo().current_dir(root()).args(args).arg(site_dir()).arg(&published))?;
+    execute(Command::new(program).arg(site_dir().join(manifest.file_name())).arg(&published))?;
+
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
     }
@@ -27,28 +34,40 @@ pub fn build() -> Result<()> {
     Ok(fs::remove_dir_all(published)?)
 }
 
-/// Like [`build`], on another thread.
-pub fn build_in_background() {
-    thread::spawn(|| {
-        eprintln!("The answers and the search follow (in a few minutes, the first time) ...");
-        match build() {
-            Ok(()) => eprintln!("The answers and the search are ready."),
-            Err(error) => eprintln!("error: the answers were not built: {error:#}"),
-        }
-    });
+/// Whether the site has static pages, which may be those of an earlier build.
+pub fn exist() -> bool {
+    site_dir().join(FOLDER).join("search.json").exists()
 }
 
-/// Serves the pages of the last [`build`], or a page that waits for the first.
-pub fn routes() -> Router {
-    let files = ServeDir::new(site_dir().join(FOLDER)).fallback(get(missing));
-    Router::new().nest_service(&format!("/{FOLDER}"), files)
+/// Points the static pages in `folder` at the files of a new build, so that they work until they
+/// are written again. Pages of an unknown build are removed.
+pub fn relink(folder: &Path, old: Option<&Manifest>, new: &Manifest) -> Result<()> {
+    if !folder.exists() {
+        return Ok(());
+    }
+    let Some(old) = old else { return Ok(fs::remove_dir_all(folder)?) };
+    let builds = [old.build(), new.build()];
+    if builds[0] == builds[1] {
+        return Ok(());
+    }
+
+    let urls = old.urls().filter(|(_, url)| has_hash(url)).map(|(name, url)| (url, new.url(name)));
+    let mut changes = Vec::from_iter(urls.filter(|(before, now)| before != now));
+    changes.push((&builds[0], &builds[1]));
+    replace_below(folder, &changes)
 }
 
-async fn missing() -> Response {
-    match site_dir().join(FOLDER).exists() {
-        true => StatusCode::NOT_FOUND.into_response(),
-        false => {
-            (StatusCode::SERVICE_UNAVAILABLE, Html(include_str!("waiting.html"))).into_response()
+fn replace_below(folder: &Path, changes: &[(&str, &str)]) -> Result<()> {
+    for path in entries(folder)? {
+        if path.is_dir() {
+            replace_below(&path, changes)?;
+        } else if path.extension().is_some_and(|extension| extension == "html") {
+            // All references are in the head, and the body can be long.
+            let text = read(&path)?;
+            let (head, body) = text.split_at(text.find("</head>").unwrap_or(text.len()));
+            let head = changes.iter().fold(head.to_owned(), |it, (old, new)| it.replace(old, new));
+            fs::write(&path, head + body)?;
         }
     }
+    Ok(())
 }

@@ -1,23 +1,22 @@
-//! The file server of `make run` and `make watch`. It reads the site from disk, so the lab opens
-//! before the CLI is compiled, and a rebuilt site shows on the next reload.
+//! The web server of `make run` and `make watch`, which serve the site from disk. The lab thus
+//! opens before the CLI is compiled.
 
 use std::io;
 use std::net::{Ipv4Addr, TcpListener};
 use std::ops::RangeInclusive;
-use std::path::Path;
 
 use anyhow::{Context, Result};
 use axum::Router;
-use axum::http::{HeaderValue, header};
+use axum::http::{HeaderValue, Uri, header};
 use axum::middleware::map_response;
 use axum::response::Response;
-use tower_http::services::ServeDir;
+use hashslot_manifest::has_hash;
 
 /// The ports to try by default, as in `hashslot serve`: browsers store progress by origin.
 const DEFAULT_PORTS: RangeInclusive<u16> = 7878..=7897;
 
 /// The options of `hashslot serve` that this server has too.
-#[derive(Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Options {
     no_open: bool,
     port: Option<u16>,
@@ -39,20 +38,22 @@ impl Options {
     }
 }
 
-/// Listens on loopback, prints the address, and opens it in a browser.
-pub fn announce(options: &Options) -> Result<TcpListener> {
-    let listener = listen(options.port)?;
-    let url = format!("http://{}/", listener.local_addr()?);
-    println!("The lab is at {url}  (Ctrl-C ends it)");
-    if !options.no_open && open::that_detached(&url).is_err() {
-        eprintln!("No browser could be opened: open the address above yourself.");
-    }
-    Ok(listener)
+/// The address at which a browser finds a listener.
+pub fn url_of(listener: &TcpListener) -> Result<String> {
+    Ok(format!("http://{}/", listener.local_addr()?))
 }
 
-/// Serves `routes` and the files of `site`, until the process is ended.
-pub fn serve(listener: TcpListener, site: &Path, routes: Router) -> Result<()> {
-    let router = routes.fallback_service(ServeDir::new(site)).layer(map_response(no_store));
+/// Prints the address, and opens it in a browser.
+pub fn announce(url: &str, options: &Options) {
+    println!("The lab is at {url}  (Ctrl-C ends it)");
+    if !options.no_open && open::that_detached(url).is_err() {
+        eprintln!("No browser could be opened: open the address above yourself.");
+    }
+}
+
+/// Serves `routes`, until the process is ended.
+pub fn serve(listener: TcpListener, routes: Router) -> Result<()> {
+    let router = routes.layer(map_response(set_caching));
     listener.set_nonblocking(true)?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     Ok(runtime.block_on(async {
@@ -60,10 +61,11 @@ pub fn serve(listener: TcpListener, site: &Path, routes: Router) -> Result<()> {
     })?)
 }
 
-fn listen(port: Option<u16>) -> Result<TcpListener> {
+/// Listens on loopback.
+pub fn listen(options: &Options) -> Result<TcpListener> {
     let bind =
         |port: u16| -> io::Result<TcpListener> { TcpListener::bind((Ipv4Addr::LOCALHOST, port)) };
-    match port {
+    match options.port {
         Some(port) => bind(port).with_context(|| {
             format!("cannot listen on port {port}; choose another with --port, or leave it out")
         }),
@@ -74,9 +76,11 @@ fn listen(port: Option<u16>) -> Result<TcpListener> {
     }
 }
 
-/// Forbids caching: `Last-Modified` cannot tell two builds of the same second apart.
-async fn no_store(mut response: Response) -> Response {
-    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+/// Only a file with a hash may be cached: `Last-Modified` cannot tell two builds of a second apart.
+async fn set_caching(uri: Uri, mut response: Response) -> Response {
+    let is_immutable = has_hash(uri.path()) && response.status().is_success();
+    let caching = if is_immutable { "max-age=31536000, immutable" } else { "no-store" };
+    response.headers_mut().insert(header::CACHE_CONTROL, HeaderValue::from_static(caching));
     response
 }
 
@@ -98,6 +102,7 @@ mod tests {
 
     #[test]
     fn a_second_server_takes_another_port_unless_one_is_named() {
+        let listen = |port| listen(&Options { port, ..Options::default() });
         let first = listen(None).unwrap();
         let address = first.local_addr().unwrap();
         assert!(address.ip().is_loopback());

@@ -3,23 +3,35 @@
 //! [`build`] does the two steps of wasm-pack itself, which saves `make run` the minutes that it
 //! takes to compile wasm-pack. The packages use wasm-pack, and check that the bytes are the same.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs};
+use std::{env, fs, thread};
 
 use anyhow::{Context, Result};
-use wasm_bindgen_cli_support::Bindgen;
+use hashslot_manifest::content_hash;
 
+use crate::compile::{self, OnProgress};
 use crate::{cargo, execute, root, target_dir};
 
 const TARGET: &str = "wasm32-unknown-unknown";
-/// The file stems of the modules on the site.
-const LAB: &str = "hashslot";
-const FIGURES: &str = "figures";
-const SEARCH: &str = "search_engine";
+
+/// A module's package, and its file stem on the site.
+pub struct Source {
+    package: &'static str,
+    pub name: &'static str,
+}
+
+/// The module that a student needs: the page, the simulator and the live figures.
+pub const LAB: Source = Source { package: "hashslot-web", name: "hashslot" };
+/// The modules that a page fetches on demand.
+pub const ON_DEMAND: [Source; 2] = [
+    Source { package: "hashslot-web-task-worker", name: "tools" },
+    Source { package: "hashslot-web-search", name: "search_engine" },
+];
 
 /// A cargo profile for the module.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
     /// The page of `make run`, the tests and the packages.
     Shipped,
@@ -52,55 +64,62 @@ impl Module {
     }
 }
 
-/// The wasm modules of the site.
-pub struct Modules {
-    pub lab: Module,
-    pub figures: Module,
-    pub search: Module,
+/// The wasm modules of the site, by their file stems.
+pub type Modules = BTreeMap<&'static str, Module>;
+
+/// Builds all modules. These are the two builds of `make run`, because cargo would choose other
+/// features of the libraries for a single one, and compile everything again.
+pub fn build_all(profile: Profile) -> Result<Modules> {
+    let mut modules = build(&[LAB], profile, &drop)?;
+    modules.extend(build(&ON_DEMAND, profile, &drop)?);
+    Ok(modules)
 }
 
-/// Builds the modules with cargo and the wasm-bindgen library.
-pub fn build(profile: Profile) -> Result<Modules> {
-    let profile = profile.name();
-    let args = [
-        "build",
-        "--locked",
-        "--package=hashslot-web",
-        "--package=hashslot-web-figures",
-        "--package=hashslot-web-search",
-    ];
-    execute(for_wasm(cargo().args(args).args([
-        "--lib",
-        "--target",
-        TARGET,
-        "--profile",
-        profile,
-    ])))?;
-    Ok(Modules {
-        lab: bind(profile, "hashslot_web.wasm", LAB)?,
-        figures: bind(profile, "hashslot_web_figures.wasm", FIGURES)?,
-        search: bind(profile, "hashslot_web_search.wasm", SEARCH)?,
-    })
+/// Builds some modules with cargo and the wasm-bindgen library.
+pub fn build(sources: &[Source], profile: Profile, on_progress: OnProgress) -> Result<Modules> {
+    let packages = Vec::from_iter(sources.iter().map(|source| source.package));
+    let mut command = cargo();
+    command.args(["build", "--locked", "--lib", "--target", TARGET, "--profile", profile.name()]);
+    command.args(packages.iter().map(|package| format!("--package={package}")));
+
+    // The crates of the core form a chain, which leaves cores free for the binder.
+    let binder = thread::spawn(build_binder);
+    let compiled = compile::run(for_wasm(&mut command), &packages, on_progress);
+    binder.join().expect("running cargo does not panic").and(compiled)?;
+
+    sources.iter().map(|source| Ok((source.name, bind(source, profile)?))).collect()
 }
 
-/// Runs wasm-bindgen on a compiled `file`, unless it has not changed.
-fn bind(profile: &str, file: &str, name: &str) -> Result<Module> {
-    let compiled = target_dir().join(TARGET).join(profile).join(file);
-    let out = target_dir().join("wasm-bindgen").join(profile).join(name);
-    // The copy is written last, so an interrupted run is repeated.
-    let (input, last_input) = (fs::read(&compiled)?, out.join("input.wasm"));
-    if fs::read(&last_input).ok().as_ref() != Some(&input) {
-        eprintln!("Generating the JavaScript bindings of {name} ...");
-        Bindgen::new()
-            .web(true)?
-            .input_path(&compiled)
-            .out_name(name)
-            .typescript(false)
-            .remove_name_section(true)
-            .generate(&out)?;
-        fs::write(last_input, input)?;
+fn build_binder() -> Result<()> {
+    let args = ["build", "--quiet", "--locked", "--package=xtask-bind"];
+    execute(cargo().current_dir(root()).args(args).env("CARGO_TARGET_DIR", target_dir()))
+}
+
+fn binder() -> PathBuf {
+    target_dir().join("debug").join(format!("xtask-bind{}", env::consts::EXE_SUFFIX))
+}
+
+/// Runs the binder on a compiled module, unless neither has changed.
+fn bind(source: &Source, profile: Profile) -> Result<Module> {
+    let file = format!("{}.wasm", source.package.replace('-', "_"));
+    let compiled = target_dir().join(TARGET).join(profile.name()).join(file);
+    let out = target_dir().join("wasm-bindgen").join(profile.name()).join(source.name);
+
+    // The stamp is written last, so an interrupted run is repeated.
+    let stamp = content_hash(&fs::read(&compiled)?) + &content_hash(&fs::read(binder())?);
+    if fs::read_to_string(out.join("stamp")).ok().as_ref() != Some(&stamp) {
+        eprintln!("Generating the JavaScript bindings of {} ...", source.name);
+        execute(Command::new(binder()).arg("bind").args([&compiled, &out]).arg(source.name))?;
+        if profile == Profile::Shipped {
+            sort_functions(&out, source.name)?;
+        }
+        fs::write(out.join("stamp"), stamp)?;
     }
-    Module::read(&out, name)
+    Module::read(&out, source.name)
+}
+
+fn sort_functions(folder: &Path, name: &str) -> Result<()> {
+    execute(Command::new(binder()).arg("order").arg(folder.join(format!("{name}_bg.wasm"))))
 }
 
 /// Builds the lab's module with the wasm-pack that `.ci/setup package` installs.
@@ -112,11 +131,12 @@ pub fn build_with_wasm_pack() -> Result<Module> {
         .args(["--log-level", "error", "build", "web", "--target", "web"])
         .args(["--profile", Profile::Shipped.name()])
         .args(["--no-opt", "--mode", "no-install", "--no-typescript", "--no-pack"])
-        .args(["--out-name", LAB, "--out-dir"])
+        .args(["--out-name", LAB.name, "--out-dir"])
         .arg(&out)
         .env("PATH", env::join_paths([tools].into_iter().chain(env::split_paths(&path)))?);
     execute(for_wasm(&mut command)).context("`.ci/setup package` installs wasm-pack")?;
-    Module::read(&out, LAB)
+    sort_functions(&out, LAB.name)?;
+    Module::read(&out, LAB.name)
 }
 
 /// Sets the compiler flags for the wasm build: no local paths in panic messages, and the section

@@ -9,13 +9,15 @@ use std::time::{Duration, Instant, SystemTime};
 use std::{fs, thread};
 
 use anyhow::Result;
+use axum::Router;
 use axum::routing::get;
+use tower_http::services::ServeDir;
 
 use crate::lessons::Lessons;
 use crate::server::{self, Options};
-use crate::site::Site;
+use crate::site::{Site, Sources};
 use crate::wasm::{self, Profile};
-use crate::{pages, root, target_dir};
+use crate::{root, site_dir, target_dir};
 
 const SOURCES: [&str; 5] = ["core", "web", "docs/lessons", "docs/translations", "Cargo.toml"];
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -43,18 +45,24 @@ pub fn run(options: &Options) -> Result<()> {
         }
     });
     let id = async move || served.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    server::serve(server::announce(options)?, &folder(), pages::routes().route("/build", get(id)))
+
+    // The static pages, and the files that they load, are those of the last `make run`.
+    let files = ServeDir::new(folder()).fallback(ServeDir::new(site_dir()));
+    let listener = server::listen(options)?;
+    server::announce(&server::url_of(&listener)?, options);
+    server::serve(listener, Router::new().route("/build", get(id)).fallback_service(files))
 }
 
 /// Writes the site, and returns its build id.
 fn build() -> Result<String> {
     let begun = Instant::now();
-    let modules = wasm::build(Profile::Incremental)?;
-    let mut site = Site::assemble(&modules, &Lessons::read()?.without_released())?;
-    site.add_script("reload.js", include_str!("reload.js"));
+    let modules = wasm::build_all(Profile::Incremental)?;
+    let mut sources = Sources::read(Lessons::read()?.without_released())?;
+    sources.add_script("reload.js", include_str!("reload.js"));
+    let site = Site::assemble(&sources, &modules)?;
     site.write(&folder())?;
     eprintln!("Built the page in {:.1} s", begun.elapsed().as_secs_f64());
-    Ok(site.build)
+    Ok(site.manifest.build())
 }
 
 fn folder() -> PathBuf {

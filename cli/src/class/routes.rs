@@ -140,7 +140,7 @@ async fn worlds_json(State(site): State<Arc<Site>>) -> Json<Value> {
     let lessons = &site.syllabus.lessons;
     let course: Vec<Value> = lessons.iter().map(entry).collect();
     Json(json!({
-        "served": false, "class": site.id, "build": web_assets::build(),
+        "served": false, "class": site.id, "build": web_assets::manifest().build(),
         "first": lessons[0].address, "course": course,
     }))
 }

@@ -1,27 +1,32 @@
 //! Writes a site into a directory that may hold an older site and the user's own files.
 //!
 //! All files are staged before the first one is replaced, so a full disk leaves the old site
-//! whole. The old site's manifest lists its files, or in earlier releases its service worker;
-//! nothing else is replaced or removed.
+//! whole. The old site lists its files in `read/files.txt` and in its manifest, or in earlier
+//! releases in its service worker; nothing else is replaced or removed.
 
 use std::collections::BTreeSet;
 use std::path::{Component, Path};
 use std::{fs, io};
 
-use super::bundle::{File, LESSONS_LEAD, NO_JEKYLL, TEXTS};
+use hashslot_manifest::{Manifest, has_hash};
+
+use super::bundle::{File, NO_JEKYLL, OFFER, TEXTS};
 use crate::failure::Failure;
 use crate::file::{self, Mode, shown};
 
-/// A file whose presence identifies a hashslot site.
-const MARK: &str = "hashslot_bg.wasm";
 /// The paths of all files of the site, one on each line. It is in the folder of the static pages,
 /// which `make site` copies.
-const MANIFEST: &str = "read/files.txt";
+const FILE_LIST: &str = "read/files.txt";
 const SERVICE_WORKER: &str = "sw.js";
+/// The text that precedes the URLs of all lessons in the service worker of an earlier release.
+const LESSONS_LEAD: &str = "const LESSONS = \"";
 /// Site files that the service worker need not list.
-const UNLISTED: [&str; 4] = [MANIFEST, "index.html", SERVICE_WORKER, "worlds.json"];
+const UNLISTED: [&str; 4] = [FILE_LIST, "index.html", SERVICE_WORKER, OFFER];
 /// Files that only the sites of earlier releases have.
-const RETIRED: [&str; 3] = ["whole.js", "whole_bg.wasm", "study.css"];
+const RETIRED: &str = "favicon.svg figure.js figure_engine.js figure_patch.js figure_worker.js \
+    figures.js figures_bg.wasm hashslot.js hashslot_bg.wasm intro.js intros.json lab.css \
+    language.js lessons.js page.js search.js stages.json storage.js study.css study.js whole.js \
+    whole_bg.wasm worker.js";
 const STAGING: &str = ".hashslot.part";
 
 /// Fails if the directory has files, but no site.
@@ -31,9 +36,9 @@ pub fn check(out: &Path) -> Result<(), Failure> {
 
 /// Writes the site. Fails if that would overwrite a file that is not part of the old site.
 pub fn write(out: &Path, files: &[File]) -> Result<(), Failure> {
-    let manifest: String = files.iter().flat_map(|(name, _)| [name, "\n"]).collect();
-    let manifest = (MANIFEST.to_owned(), manifest.into_bytes());
-    let files: &[&File] = &files.iter().chain([&manifest]).collect::<Vec<_>>();
+    let list: String = files.iter().flat_map(|(name, _)| [name, "\n"]).collect();
+    let list = (FILE_LIST.to_owned(), list.into_bytes());
+    let files: &[&File] = &files.iter().chain([&list]).collect::<Vec<_>>();
     let old = old_site(out, files)?;
     let is_foreign = |name: &str| !old.contains(name) && out.join(name).symlink_metadata().is_ok();
     if let Some((name, _)) = files.iter().find(|(name, _)| is_foreign(name)) {
@@ -52,25 +57,59 @@ pub fn write(out: &Path, files: &[File]) -> Result<(), Failure> {
 
 /// The paths of the files that an earlier run wrote into the directory.
 fn old_site(out: &Path, files: &[&File]) -> Result<BTreeSet<String>, Failure> {
-    let mut entries = fs::read_dir(out).into_iter().flatten().flatten();
-    if entries.all(|entry| entry.file_name() == STAGING) {
+    if !has_files(out) {
         return Ok(BTreeSet::new());
     }
-    if !out.join(MARK).is_file() {
+    let entries = fs::read_dir(out).into_iter().flatten().flatten();
+    let present = Vec::from_iter(entries.filter_map(|entry| entry.file_name().into_string().ok()));
+    if !present.iter().any(|name| is_mark(name)) {
         return Err(Failure::usage(format!(
             "{} is not empty, and is not a site of hashslot: name a new folder",
             shown(out)
         )));
     }
-    let manifest = fs::read_to_string(out.join(MANIFEST)).unwrap_or_default();
+
+    let list = fs::read_to_string(out.join(FILE_LIST)).unwrap_or_default();
+    let mut old: BTreeSet<String> = list.lines().chain(UNLISTED).map(str::to_owned).collect();
+    for name in present.iter().filter(|name| Manifest::is_file_name(name)) {
+        old.extend(listed_in_manifest(&out.join(name)));
+        old.insert(name.clone());
+    }
+    old.extend(present.into_iter().filter(|name| is_mark(name)));
+    old.extend(listed_in_service_worker(out, files));
+    old.retain(|name| is_inside(name));
+    Ok(old)
+}
+
+/// Whether there is a file anywhere below `folder`. A build cache may restore only the folders.
+fn has_files(folder: &Path) -> bool {
+    let entries = fs::read_dir(folder).into_iter().flatten().flatten();
+    entries
+        .filter(|entry| entry.file_name() != STAGING)
+        .any(|entry| !entry.file_type().is_ok_and(|kind| kind.is_dir()) || has_files(&entry.path()))
+}
+
+/// Whether a file shows that its directory is a site. Earlier releases have no hash in its name.
+fn is_mark(name: &str) -> bool {
+    name == "hashslot_bg.wasm" || name.starts_with("hashslot_bg.") && has_hash(name)
+}
+
+fn listed_in_manifest(path: &Path) -> Vec<String> {
+    let manifest = fs::read(path).ok().and_then(|json| Manifest::from_json(&json));
+    let file_of = |(_, url): (&str, &str)| url.split('?').next().unwrap_or(url).to_owned();
+    manifest.unwrap_or_default().urls().map(file_of).collect()
+}
+
+/// The files that the service worker of an earlier release names.
+fn listed_in_service_worker(out: &Path, files: &[&File]) -> Vec<String> {
     let worker = fs::read_to_string(out.join(SERVICE_WORKER)).unwrap_or_default();
-    let names = files.iter().map(|(name, _)| name.as_str()).chain(RETIRED);
+    let names = files.iter().map(|(name, _)| name.as_str()).chain(RETIRED.split_whitespace());
     let parts = names.filter(|name| worker.contains(&format!("\"{name}\"")));
-    let lessons = worker.split_once(LESSONS_LEAD).and_then(|(_, rest)| rest.split('"').next());
+
     // The URL of a built-in lesson has its checksum as a query.
+    let lessons = worker.split_once(LESSONS_LEAD).and_then(|(_, rest)| rest.split('"').next());
     let lessons = lessons.unwrap_or_default().split([' ', '?']).filter(|name| is_lesson_path(name));
-    let listed = manifest.lines().filter(|name| is_inside(name));
-    Ok(parts.chain(lessons).chain(listed).chain(UNLISTED).map(str::to_owned).collect())
+    parts.chain(lessons).map(str::to_owned).collect()
 }
 
 /// Whether a path is relative and has no `..`.
@@ -102,19 +141,25 @@ fn install(
     old: &BTreeSet<String>,
 ) -> Result<(), Failure> {
     let names: BTreeSet<&str> = files.iter().map(|(name, _)| name.as_str()).collect();
+    let put = |name: &str| {
+        let path = out.join(name);
+        create_parent(&path)
+            .and_then(|()| fs::rename(staging.join(name), &path))
+            .map_err(|error| failed(&path, "written", &error))
+    };
+
+    // The next run recognizes an interrupted one by a mark, so there must always be one.
+    names.iter().filter(|name| is_mark(name)).try_for_each(|name| put(name))?;
     let stale = old.iter().filter(|name| !names.contains(&name.as_str()));
     for path in stale.map(|name| out.join(name)).filter(|path| path.is_file()) {
         fs::remove_file(&path).map_err(|error| failed(&path, "deleted", &error))?;
     }
-    // Install these first: the next run uses them to recognize the files of an interrupted run.
-    let mut names = Vec::from_iter(names);
-    names.sort_by_key(|name| ![MARK, MANIFEST, SERVICE_WORKER].contains(name));
-    for name in names {
-        let path = out.join(name);
-        create_parent(&path)
-            .and_then(|()| fs::rename(staging.join(name), &path))
-            .map_err(|error| failed(&path, "written", &error))?;
-    }
+
+    // The list comes before the files that it names.
+    let mut rest = Vec::from_iter(names.into_iter().filter(|name| !is_mark(name)));
+    rest.sort_by_key(|name| *name != FILE_LIST);
+    rest.into_iter().try_for_each(put)?;
+
     match out.join(NO_JEKYLL).exists() {
         true => Ok(()),
         false => file::write(&out.join(NO_JEKYLL), b"", Mode::New),

@@ -8,6 +8,7 @@ use hashslot_core::lab::{
     BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, CHAPTERS, Chapter,
 };
 use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_manifest::Manifest;
 use hashslot_message::{Locale, Message, Piece, message};
 use hashslot_pages::{Article, Navigation, Page, Site, translation_note};
 use hashslot_translation::Translation;
@@ -27,17 +28,17 @@ macro_rules! t {
 }
 
 impl Course {
-    /// Renders the course page; `build` is the build ID appended to asset URLs.
-    pub fn page(&self, build: &str, translation: &Translation) -> String {
-        Writer { course: self, translation }.page(build, "", None)
+    /// Renders the course page, for a site with the files of `manifest`.
+    pub fn page(&self, manifest: &Manifest, translation: &Translation) -> String {
+        Writer { course: self, translation }.page(manifest, "", None)
     }
 
     /// Renders the course page of a published site, with its social card.
-    pub(super) fn published_page(&self, build: &str, site: &Site) -> String {
+    pub(super) fn published_page(&self, manifest: &Manifest, site: &Site) -> String {
         let writer = Writer { course: self, translation: site.translation() };
         let (path, summary) = (site.language().path(COURSE_PAGE), writer.summary());
         let social_tags = site.social_tags(&path, &writer.title(), &summary);
-        writer.page(build, &(social_tags + &site.alternate_links(COURSE_PAGE)), Some(site))
+        writer.page(manifest, &(social_tags + &site.alternate_links(COURSE_PAGE)), Some(site))
     }
 
     /// Renders the social card of the lab, which crawlers get for the root and for every link with
@@ -62,7 +63,7 @@ struct Writer<'a> {
 
 impl Writer<'_> {
     /// With `site`, the built-in course begins with the live figures of its front page.
-    fn page(&self, build: &str, metadata: &str, site: Option<&Site>) -> String {
+    fn page(&self, manifest: &Manifest, metadata: &str, site: Option<&Site>) -> String {
         let Writer { course, translation } = *self;
         let navigation = Navigation { translation, is_built_in: course.is_built_in, page: None };
         let (navigation, note) = (navigation.render(), translation_note(translation));
@@ -73,7 +74,7 @@ impl Writer<'_> {
         };
         let offline =
             t!(self, "The server does not answer. This is the copy that your browser kept.");
-        let figures = if course.is_built_in { figure_scripts(build) } else { String::new() };
+        let (build, assets) = (manifest.build(), assets(manifest, course.is_built_in));
         let (tag, tools) = (translation.language().tag, self.tools());
         format!(
             r#"<!doctype html>
@@ -85,9 +86,7 @@ impl Writer<'_> {
 <meta name="color-scheme" content="light dark">
 <meta name="description" content="{summary}">
 <title>{title}</title>{metadata}
-<link rel="icon" href="favicon.svg?{build}" type="image/svg+xml">
-<link rel="stylesheet" href="lab.css?{build}">
-<script type="module" src="lessons.js?{build}"></script>{figures}
+{assets}
 </head>
 <body class="course-page" data-course="{kind}">
 {navigation}
@@ -343,11 +342,28 @@ impl Writer<'_> {
     }
 }
 
-/// The elements that load the scripts of the live figures, all in one round trip.
-fn figure_scripts(build: &str) -> String {
-    let preloads = ["figure_engine.js", "figure_patch.js", "language.js", "storage.js"]
-        .map(|file| format!("\n<link rel=\"modulepreload\" href=\"{file}?{build}\">"));
-    format!("{}\n<script type=\"module\" src=\"figure.js?{build}\"></script>", preloads.concat())
+/// The elements that load the page's icon, style sheet and scripts, all in one round trip.
+fn assets(manifest: &Manifest, has_figures: bool) -> String {
+    const SCRIPTS: [&str; 6] =
+        ["language.js", "manifest.js", "modules.js", "offline.js", "search.js", "storage.js"];
+    const FIGURE_SCRIPTS: [&str; 3] = ["figure.js", "figure_engine.js", "figure_patch.js"];
+    let url = |name| manifest.url(name);
+
+    let mut elements = vec![
+        format!(r#"<link rel="icon" href="{}" type="image/svg+xml">"#, url("favicon.svg")),
+        format!(r#"<link rel="stylesheet" href="{}">"#, url("lab.css")),
+        format!(r#"<script defer src="{}"></script>"#, url("old_browser.js")),
+    ];
+    if has_figures {
+        let name = manifest.file_name();
+        elements.push(format!(r#"<link rel="preload" href="{name}" as="fetch" crossorigin>"#));
+    }
+    let scripts = SCRIPTS.into_iter().chain(FIGURE_SCRIPTS.into_iter().filter(|_| has_figures));
+    elements.extend(scripts.map(|it| format!(r#"<link rel="modulepreload" href="{}">"#, url(it))));
+
+    // With a second entry module, WebKit would not wait for the top-level `await` of language.js.
+    elements.push(format!(r#"<script type="module" src="{}"></script>"#, url("lessons.js")));
+    elements.join("\n")
 }
 
 fn lessons_heading(text: &str) -> String {
@@ -385,9 +401,6 @@ mod tests {
     use super::*;
     use crate::course::Text;
 
-    /// The token that `cargo xtask site` replaces with the build ID.
-    const BUILD: &str = "BUILD_OF_THE_SITE";
-
     #[test]
     fn the_list_beside_the_lab_is_that_of_the_program() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
@@ -400,7 +413,7 @@ mod tests {
             let file = root.join("web/static").join(language.path(COURSE_PAGE));
             let site =
                 Site::built_in(Options { translation: translation.into(), ..Options::default() });
-            let page = Course::built_in().published_page(BUILD, &site);
+            let page = Course::built_in().published_page(&Manifest::default(), &site);
             if env::var_os("UPDATE_GOLDEN").is_some() {
                 fs::write(&file, &page).unwrap();
             }
@@ -411,7 +424,7 @@ mod tests {
 
     #[test]
     fn the_built_in_course_starts_with_level_1_and_shows_no_file_numbers() {
-        let page = Course::built_in().page(BUILD, &Translation::default());
+        let page = Course::built_in().page(&Manifest::default(), &Translation::default());
         assert!(page.contains("id=\"start\" href=\"index.html#lesson=one-server-is-too-small\""));
         let at = |id: &str| page.find(&format!("<li data-key=\"{id}\""));
         let levels = BUILTIN_LEVELS.iter().map(|level| level.id);
@@ -428,7 +441,7 @@ mod tests {
         let text = Text { file: "a.md".to_owned(), source: "Zebras".to_owned() };
         let page = Course::of_folder("Mine".to_owned(), &[text])
             .unwrap()
-            .page(BUILD, &Translation::default());
+            .page(&Manifest::default(), &Translation::default());
         assert!(!page.contains("course-chapter") && !page.contains("course-levels"));
         assert!(!page.contains("course-picture"));
         assert!(!page.contains("read/answers"));
@@ -441,7 +454,7 @@ mod tests {
         let text = Text { file: "a\"b.md".to_owned(), source: source.to_owned() };
         let page = Course::of_folder("<u>".to_owned(), &[text])
             .unwrap()
-            .page(BUILD, &Translation::default());
+            .page(&Manifest::default(), &Translation::default());
         for raw in ["<b>", "<script>", "<em>", "<u>", "a\"b"] {
             assert!(!page.contains(raw), "{raw}");
         }

@@ -3,12 +3,14 @@
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 use axum::http::Uri;
 use clap::{ArgGroup, Parser, ValueHint};
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson, render_all};
 use hashslot_lab::reading::COURSE_PAGE;
+use hashslot_manifest::Manifest;
 use hashslot_pages::{Options, Site, Solutions};
 use hashslot_translation::Language;
 
@@ -73,13 +75,13 @@ pub struct SiteArgs {
 }
 
 impl SiteArgs {
-    fn options(&self, build: &str, language: &'static Language) -> Options {
+    fn options(&self, manifest: &Arc<Manifest>, language: &'static Language) -> Options {
         let is_public = self.folder.is_none() && self.scorm.is_none();
         let solutions =
             if self.reveal_answers || is_public { Solutions::Shown } else { Solutions::Withheld };
         let (url, report_url) = (self.url.clone(), self.report_url.clone());
         let translation = web_assets::translation(language);
-        Options { build: build.to_owned(), url, report_url, solutions, translation }
+        Options { manifest: manifest.clone(), url, report_url, solutions, translation }
     }
 }
 
@@ -125,34 +127,36 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
 
 /// Returns the course, and all files of its site: the web app, the lessons and the static pages.
 fn assemble(args: &SiteArgs) -> Result<(Course, Vec<File>), Failure> {
-    let (course, mut files, build);
+    let (course, mut files, manifest);
     let sites: Vec<Site>;
     if let Some(folder) = &args.folder {
         let originals = read(folder)?;
         let for_students =
             |text: &Text| Text { file: text.file.clone(), source: without_notes(&text.source) };
         let texts: Vec<Text> = originals.iter().map(for_students).collect();
-        build = bundle::build_of(&texts);
+        (manifest, files) = bundle::with_course(&texts, &originals);
         course = Course::of_folder(Folder::new(folder).title(), &texts).map_err(Failure::new)?;
         let site = |language| {
             static_pages::of_folder(
                 course.title.clone(),
                 &originals,
-                args.options(&build, language),
+                args.options(&manifest, language),
             )
         };
         sites = Language::all().map(site).collect();
-        files = bundle::with_course(&build, &texts, &originals);
     } else {
-        build = web_assets::build().to_owned();
+        manifest = web_assets::manifest();
         course = Course::built_in();
         sites = Language::all()
-            .map(|language| Site::built_in(args.options(&build, language)))
+            .map(|language| Site::built_in(args.options(&manifest, language)))
             .collect();
         files = bundle::page();
     }
     for site in &sites {
-        files.push((site.language().path(COURSE_PAGE), course.published_page(&build, site).into()));
+        files.push((
+            site.language().path(COURSE_PAGE),
+            course.published_page(&manifest, site).into(),
+        ));
         if site.language() == Language::ENGLISH {
             bundle::add_to_head(&mut files, &course.lab_card(site));
         }

@@ -15,6 +15,7 @@ use super::page::escaped;
 use super::{Course, Entry};
 use crate::archive::zipped;
 use crate::failure::Failure;
+use crate::web_assets;
 
 const SCRIPT: &str = include_str!("scorm.js");
 /// Maximum number of lessons: `cmi.suspend_data` holds 4096 characters, and a finished lesson
@@ -44,7 +45,8 @@ pub fn package(course: &Course, mut files: Vec<File>, score: Score) -> Result<Ve
         return Err(Failure::new("no lesson has a question or a goal: leave out --score"));
     }
     files.push(("scorm.html".to_owned(), frame(course, score).into_bytes()));
-    files.push(("scorm.js".to_owned(), SCRIPT.as_bytes().to_vec()));
+    let script = SCRIPT.replacen("storage.js", web_assets::manifest().url("storage.js"), 1);
+    files.push(("scorm.js".to_owned(), script.into_bytes()));
     files.push(("imsmanifest.xml".to_owned(), manifest(course, &files).into_bytes()));
     Ok(zipped(&files))
 }
@@ -52,10 +54,11 @@ pub fn package(course: &Course, mut files: Vec<File>, score: Score) -> Result<Ve
 fn frame(course: &Course, score: Score) -> String {
     let title = escaped(&course.title);
     let lessons: Value = course.entries.iter().map(|one| describe(one, course, score)).collect();
+    let style_sheet = web_assets::manifest().url("lab.css").to_owned();
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"lessons\" content=\"{}\">\n<title>{title}</title>\n\
-         <link rel=\"stylesheet\" href=\"lab.css\">\n\
+         <link rel=\"stylesheet\" href=\"{style_sheet}\">\n\
          <script type=\"module\" src=\"scorm.js\"></script>\n</head>\n\
          <body class=\"platform\"><p id=\"earlier\" hidden>This browser has older progress \
          without a student's name. It does not count for your score. \

@@ -120,7 +120,7 @@ async fn list(State(preview): State<Arc<Preview>>, uri: Uri, headers: HeaderMap)
     let translation = web_assets::translation(Language::of_path(uri.path()));
     match Course::of_folder(preview.folder.title(), &preview.texts()) {
         Ok(course) => {
-            (NO_STORE, Html(course.page(web_assets::build(), &translation))).into_response()
+            (NO_STORE, Html(course.page(&web_assets::manifest(), &translation))).into_response()
         }
         Err(mistake) => (NO_STORE, mistake).into_response(),
     }

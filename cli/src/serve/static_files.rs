@@ -1,15 +1,16 @@
 //! Serves the static files of the web app, in the smallest encoding that the browser accepts.
 //!
-//! Files keep their names across versions, so browsers must revalidate (`no-cache`); the digest in
-//! the ETag makes that cheap. The Content-Security-Policy allows only same-origin resources and
-//! code, and must allow WebAssembly compilation explicitly. Other sites may embed the app in a
-//! frame, including a sandboxed one with an opaque origin, so the files, which hold no secrets, are
-//! served to any origin.
+//! A file with a hash in its name never changes. Browsers must revalidate the others (`no-cache`);
+//! the digest in the ETag makes that cheap. The Content-Security-Policy allows only same-origin
+//! resources and code, and must allow WebAssembly compilation explicitly. Other sites may embed the
+//! app in a frame, including a sandboxed one with an opaque origin, so the files, which hold no
+//! secrets, are served to any origin.
 
 use axum::Router;
 use axum::body::Body;
 use axum::http::{HeaderMap, Response, StatusCode, Uri, header};
 use axum::routing::get;
+use hashslot_manifest::has_hash;
 
 use super::negotiate::{self, Coding};
 use super::static_pages;
@@ -63,10 +64,11 @@ fn bytes(file: &File, coding: Coding) -> &'static [u8] {
 }
 
 fn send(status: StatusCode, file: &File, coding: Coding, tag: &str, body: Body) -> Response<Body> {
+    let caching = if has_hash(file.name) { "max-age=31536000, immutable" } else { "no-cache" };
     let mut response = Response::builder()
         .status(status)
         .header(header::CONTENT_TYPE, web_assets::media_type(file.name))
-        .header(header::CACHE_CONTROL, "no-cache")
+        .header(header::CACHE_CONTROL, caching)
         .header(header::ETAG, tag)
         .header(header::VARY, "Accept-Encoding");
     if let Some(name) = coding.name() {

@@ -36,8 +36,8 @@ impl RenderedSite {
 
 /// The options of a site that this program serves.
 pub fn options(solutions: Solutions, language: &'static Language) -> Options {
-    let (build, translation) = (web_assets::build().to_owned(), web_assets::translation(language));
-    Options { build, solutions, translation, ..Options::default() }
+    let translation = web_assets::translation(language);
+    Options { manifest: web_assets::manifest(), solutions, translation, ..Options::default() }
 }
 
 /// Responds with a file of a built-in page.

@@ -18,7 +18,6 @@
 pub mod capture;
 mod case;
 mod compose;
-mod container;
 mod copy;
 mod disagreements;
 mod errors;
@@ -28,18 +27,16 @@ mod nodes;
 mod outcome;
 pub mod paste;
 pub mod recording;
-mod release;
 mod sentinel;
 mod symptoms;
 
 #[doc(hidden)]
 pub use compose::deployment::{resolved_services, wanted_files};
-#[doc(hidden)]
-pub use container::{Container, ContainerState};
 #[doc(inline)]
 pub use hashslot_report as report;
+#[doc(hidden)]
+pub use hashslot_report::{Container, ContainerState, Release};
 pub use paste::{Paste, ReadError};
-pub use release::Release;
 pub use report::Report;
 #[doc(hidden)]
 pub use symptoms::shuffled_symptoms;

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashslot_lab::reading::{FOLDER, PageId};
+use hashslot_manifest::Manifest;
 use hashslot_translation::{Language, Translation};
 
 use crate::{Article, html};
@@ -25,8 +26,8 @@ pub enum Solutions {
 /// The settings of a site.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// The build id with which pages request style sheets and scripts.
-    pub build: String,
+    /// The files of the web app, from which pages take their style sheet and scripts.
+    pub manifest: Arc<Manifest>,
     /// The public URL of the site, ending in `/`. The sitemap and social cards need it.
     pub url: Option<String>,
     /// The URL at which a reader can report a mistake.

@@ -10,19 +10,23 @@
 
 #![warn(missing_docs)]
 
+mod container;
 mod deployment;
 mod recording;
+mod release;
 mod source;
 mod text;
 
 use hashslot_base::SlotRange;
 use serde::{Deserialize, Serialize};
 
+pub use container::{Container, ContainerState};
 pub use deployment::{
     Answer, COMPOSE_NAMES, Change, DeploymentReport, FILE_BYTES_MAX, Trial, Unread, Verdict,
 };
 pub use hashslot_diagnosis::{Certainty, Severity};
 pub use recording::{KeySlot, RecordingReport, Shares, Traffic};
+pub use release::Release;
 pub use source::{Part, PartKind, Quote};
 pub use text::Text;
 

@@ -6,7 +6,8 @@
 //! 4. [`History`] keeps a bounded number of these moments, each with its [`Evidence`] for the
 //!    doctor.
 //!
-//! Only [`Evidence::diagnose`] simulates. Everything in a [`Frame`] was seen on the real nodes.
+//! Only `Evidence::diagnose` simulates, which needs the feature `doctor`. Everything in a [`Frame`]
+//! was seen on the real nodes.
 
 #![warn(missing_docs)]
 
@@ -28,7 +29,7 @@ mod table;
 
 pub use evidence::{Diagnosis, Evidence};
 pub use frame::{Event, EventKind, Frame};
-pub use hashslot_doctor::{Container, ContainerState};
+pub use hashslot_report::{Container, ContainerState};
 pub use history::History;
 pub use poll::{Answer, NodePoll, Poll, Replies, Reply};
 pub use protocol::*;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use hashslot_doctor::{Container, Release};
 use hashslot_node::Opinion;
+use hashslot_report::{Container, Release};
 
 use crate::info::Info;
 use crate::names::printable;

@@ -1,7 +1,7 @@
 //! The input of the model: the replies of the nodes to one round of commands.
 
 use hashslot_base::NodeId;
-use hashslot_doctor::Container;
+use hashslot_report::Container;
 use serde::{Deserialize, Serialize};
 
 use crate::info::Info;

@@ -13,7 +13,7 @@ async fn the_lab_works_offline_after_the_first_visit() {
     let address = format!("{}#lesson=redirects", server.url);
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     page.wait_for_text("#primary", "SET foo 1").await;
-    page.wait_for_value("return navigator.serviceWorker.controller !== null;").await;
+    page.wait_until_stored().await;
     drop(server);
     page.reload().await;
     page.find("#engine[data-ready=true]").await;
@@ -23,6 +23,11 @@ async fn the_lab_works_offline_after_the_first_visit() {
     // A lesson that was not opened before is cached too.
     page.evaluate("location.hash = '#lesson=a-master-dies'; return true;").await;
     page.wait_for_text(".goal", "Stop the master").await;
+
+    // So are the tools.
+    page.evaluate("location.hash = '#diagnose'; return true;").await;
+    page.click("#example").await;
+    page.wait_for_text(".finding.outage .cause", "may not take over").await;
 }
 
 /// JavaScript that attempts what injected content would: inline scripts, handlers, styles and

@@ -12,7 +12,6 @@ use hashslot_tests::seeds;
 use serde_json::{Value, json};
 
 use super::class::join;
-use super::course::HAS_WORKER;
 use super::level_player::{Player, way};
 
 const CHINESE: &str = "zh-CN";
@@ -125,7 +124,7 @@ async fn an_edited_po_file_shows_without_a_build_and_a_stale_paragraph_is_marked
     let url = format!("{}#lesson=one-server-is-too-small", server.url);
     let page = browser.open_in(CHINESE, &url, Screen::DESKTOP).await;
     wait_for_language(&page, "main.level", true).await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
     server.stop();
     page.reload().await;
     wait_for_language(&page, ".notice", true).await;

@@ -81,8 +81,6 @@ pub fn publish(folder: &Path, option: &str, out: &Path) -> Output {
     command.output().expect("the binary was just built")
 }
 
-pub const HAS_WORKER: &str = "return navigator.serviceWorker.controller !== null;";
-
 /// Asserts that `worlds.json` lists the two lessons of `course`, by the course page's keys.
 async fn assert_outline(page: &Page) {
     let outline = "return fetch('worlds.json').then((it) => it.json()).then((it) => it.course);";
@@ -145,7 +143,7 @@ async fn a_visit_to_the_course_page_is_enough_for_offline_use() {
     let server = CliServer::start();
     let root = server.url.clone();
     let page = browser.open(&format!("{root}lessons.html"), Screen::DESKTOP, Theme::Light).await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
     drop(server);
     page.goto(&root).await;
     page.wait_for_text(".course-offline", "The server does not answer").await;
@@ -207,7 +205,7 @@ async fn a_course_of_ones_own_works_from_any_file_server_and_without_a_network()
     page.wait_for_text(".transcript .output", "OK").await;
     page.click(".lesson a[href^='#file=']").await;
     page.wait_for_text("main.lesson", "The end & more").await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
 
     page.goto(&format!("{}lessons.html", server.url)).await;
     page.wait_for_text("h1", "Monday <b>class</b>").await;

@@ -1,19 +1,19 @@
 //! The web app's wasm module reproduces the native digest of every golden script.
 
-use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme};
+use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, site_url};
 use hashslot_tests::scripts::runs;
 use serde_json::{Value, json};
 
 /// `Trial.load` throws unless the run ends with the digest in its last line.
 const LOAD: &str = "
-    const { build } = document.documentElement.dataset;
-    return import(`./hashslot.js?${build}`).then(({ Trial }) => {
+    return import(bindings).then(({ Trial }) => {
         try { Trial.load(saved).free(); return 'same'; } catch (error) { return String(error); }
     });";
 
 /// Replays a saved run in the page. Returns `same` if it ends with its digest, or else the error.
 pub async fn replay(page: &Page, saved: &str) -> Value {
-    page.evaluate(&format!("const saved = {}; {LOAD}", json!(saved))).await
+    let (bindings, saved) = (site_url("hashslot.js"), json!(saved));
+    page.evaluate(&format!("const bindings = './{bindings}', saved = {saved}; {LOAD}")).await
 }
 
 #[tokio::test]

@@ -2,23 +2,11 @@
 
 use std::fs;
 
-use hashslot_tests::browser::{Browser, Build, BuildServer, Host, Page, Screen, Storage};
+use hashslot_tests::browser::{Browser, Build, BuildServer, Host, Screen, Storage};
 use serde_json::json;
 
 use super::course::{course, lesson};
 use super::platform::package;
-
-/// Waits until the service worker of `build` is active, and has the only cache.
-async fn wait_until_cached(page: &Page, build: &str) {
-    let script = format!(
-        "return caches.keys().then(async (names) => {{
-            const {{ installing, waiting, active }} = await navigator.serviceWorker.ready;
-            return names.join() === '/ hashslot {build}' && !installing && !waiting
-                && active.state === 'activated';
-        }});"
-    );
-    page.wait_for_value(&script).await;
-}
 
 #[tokio::test]
 async fn an_updated_site_opens_offline_in_each_language_with_or_without_html_in_its_urls() {
@@ -28,10 +16,10 @@ async fn an_updated_site_opens_offline_in_each_language_with_or_without_html_in_
         let mut server = BuildServer::start_as(host, &old);
         let page = browser.open_in("zh-CN", &server.url, Screen::DESKTOP).await;
         page.find("html[lang=zh-Hans] #start").await;
-        wait_until_cached(&page, old.name()).await;
+        page.wait_until_stored().await;
         server.serve(&new);
         page.reload().await;
-        wait_until_cached(&page, new.name()).await;
+        page.wait_until_stored().await;
 
         server.stop();
         let cached = format!("html[data-kept][data-build={}]", new.name());
@@ -63,12 +51,10 @@ async fn a_lesson_comes_from_a_cache_only_while_the_server_is_down() {
     let mut server = BuildServer::start_as(Host::Caching, &old);
     let page = browser.open_in("en", &server.url, Screen::DESKTOP).await;
     page.find("#start").await;
-    let build = page.evaluate("return document.documentElement.dataset.build;").await;
-    wait_until_cached(&page, build.as_str().unwrap()).await;
+    page.wait_until_stored().await;
 
-    // The old service worker is still in control, as it is during the first load after an update.
     fs::write(folder.join("01-begin.md"), lesson("Corrected", "", "New text.")).unwrap();
-    server.serve(&package(&folder).with("sw.js", old.file("sw.js")));
+    server.serve(&package(&folder));
     page.goto(&format!("{}#file=01-begin", server.url)).await;
     page.wait_for_text("main", "New text.").await;
     let title = "return fetch('worlds.json').then((answer) => answer.json())

@@ -6,7 +6,7 @@ use hashslot_tests::browser::{Browser, CliServer, InputDevice, Storage, Theme, p
 const LESSON: &str = "first-five-minutes";
 
 #[tokio::test]
-async fn the_first_lesson_is_played_on_an_installed_program() {
+async fn the_first_lesson_and_diagnose_work_on_an_installed_program() {
     let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else {
         return;
     };
@@ -17,4 +17,9 @@ async fn the_first_lesson_is_played_on_an_installed_program() {
         .open(&format!("{url}#lesson={LESSON}"), InputDevice::Mouse.screen(), Theme::Light)
         .await;
     play_lesson(&page, LESSON, InputDevice::Mouse).await;
+
+    // Diagnose needs the module of the tools.
+    page.goto(&format!("{url}?tools#diagnose")).await;
+    page.click("#example").await;
+    page.wait_for_text(".finding.outage .cause", "may not take over").await;
 }

@@ -1,7 +1,9 @@
 //! The service worker's offline cache: the newest available build is shown, and a stale one only
 //! with a notice.
 
-use hashslot_tests::browser::{Browser, Build, BuildServer, Page, Screen, Storage, Theme};
+use hashslot_tests::browser::{
+    Browser, Build, BuildServer, Page, Screen, Storage, Theme, site_url,
+};
 use serde_json::json;
 
 /// The first released service worker, with a short file list. Browsers may still have it installed.
@@ -15,15 +17,26 @@ const CACHED_PATHS: &str = "return caches.keys()
     .then((found) => found.flat().map((it) => new URL(it.url).pathname).sort());";
 /// Site files that are not cached, such as the service worker itself and the list of other labs.
 const NOT_CACHED: [&str; 3] = [".nojekyll", "sw.js", "worlds.json"];
-/// The files that only the static pages and the search load. Those need the network.
-const FOR_STATIC_PAGES: [&str; 5] =
-    ["glossary.zh-Hans.po", "read.css", "read.js", "search_engine.js", "search_engine_bg.wasm"];
+/// The beginnings of the files that only the static pages and the search load, with the network.
+const FOR_STATIC_PAGES: [&str; 3] = ["glossary.", "read.", "search_engine"];
 
-/// The sorted paths under which a build's files are cached, including the lesson texts.
+/// The sorted paths under which a build's files are cached for a new reader of English: no PO file,
+/// and no lesson of an earlier release, whose name begins with a commit.
 fn cached_paths(build: &Build) -> Vec<String> {
+    let is_released = |name: &str| {
+        let lead = name.split('-').next().unwrap();
+        lead.len() >= 7 && lead.bytes().all(|digit| digit.is_ascii_hexdigit())
+    };
+    let is_cached = |name: &&str| {
+        !NOT_CACHED.contains(name)
+            && !FOR_STATIC_PAGES.iter().any(|start| name.starts_with(start))
+            && !name.ends_with(".po")
+            && !is_released(name)
+    };
+
     let address = |name: &str| if name == "index.html" { "/".into() } else { format!("/{name}") };
-    let is_cached = |name: &&str| !NOT_CACHED.contains(name) && !FOR_STATIC_PAGES.contains(name);
-    let mut kept = Vec::from_iter(build.names().filter(is_cached).map(address));
+    let mut kept =
+        Vec::from_iter(build.names().filter(is_cached).chain(["kept.json"]).map(address));
     kept.sort();
     kept
 }
@@ -48,7 +61,7 @@ async fn a_dead_server_is_reported_and_a_newer_build_is_loaded() {
     let mut server = BuildServer::start(&old);
     let page = opened(&browser, &server.url).await;
     assert_shows(&page, &old).await;
-    page.wait_for_value(HAS_SERVICE_WORKER).await;
+    page.wait_until_stored().await;
     assert_eq!(page.evaluate(CACHED_PATHS).await, json!(cached_paths(&old)));
     assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
 
@@ -58,21 +71,21 @@ async fn a_dead_server_is_reported_and_a_newer_build_is_loaded() {
     page.wait_for_text(".notice", "The server does not answer. This is the copy").await;
 
     server.serve(&new);
+    server.take_requests();
     page.reload().await;
     assert_shows(&page, &new).await;
     assert_eq!(page.evaluate("return document.querySelector('.notice');").await, json!(null));
 
+    // Only the pages have changed, so only they are fetched again.
+    page.wait_until_stored().await;
+    let mut fetched = server.take_requests();
+    fetched.retain(|name| !["", "sw.js", "worlds.json"].contains(&name.as_str()));
+    fetched.sort();
+    fetched.dedup();
+    let manifest = format!("manifest.{}.json", new.name());
+    assert_eq!(fetched, ["index.html", "lessons.html", "lessons.zh-Hans.html", &manifest]);
+
     // A server that accepts connections but never responds counts as offline.
-    let kept = format!(
-        "return caches.has('/ hashslot {}').then((has) => caches.keys()
-            .then((names) => has && names.length === 1));",
-        new.name()
-    );
-    page.wait_for_value(&kept).await;
-    // The new service worker fills its cache before it has taken over from the old one.
-    let has_taken_over = "return navigator.serviceWorker.getRegistration().then((it) =>
-        !it.installing && !it.waiting && it.active.state === 'activated');";
-    page.wait_for_value(has_taken_over).await;
     let silent = server.hang();
     page.reload().await;
     assert_shows(&page, &new).await;
@@ -88,7 +101,7 @@ async fn a_full_storage_changes_nothing_of_what_is_shown() {
     let build = Build::of_site();
     let mut server = BuildServer::start(&build);
     let page = opened(&browser, &server.url).await;
-    page.wait_for_value(HAS_SERVICE_WORKER).await;
+    page.wait_until_stored().await;
     page.limit_storage(1).await;
     for letter in ['b', 'c'] {
         let next = build.renamed(letter);
@@ -134,16 +147,58 @@ async fn files_of_two_builds_never_run_together() {
         return;
     };
     let build = Build::of_site();
-    let other = build.renamed('b');
-    for file in ["index.html", "page.js", "hashslot.js", "hashslot_bg.wasm"] {
-        let mixed = build.clone().with(file, other.file(file));
-        let server = BuildServer::start(&mixed);
+    let stale_page = build.rebuilt('b').with("index.html", build.file("index.html"));
+    let server = BuildServer::start(&stale_page);
+    let page = opened(&browser, &server.url).await;
+    page.wait_for_text("[role=alert]", "may have changed to another version").await;
+}
+
+#[tokio::test]
+async fn a_tab_that_stays_open_across_a_deployment_loses_nothing() {
+    for storage in [Storage::WithOfflineCache, Storage::Open] {
+        let Some(browser) = Browser::start_with(storage).await else { return };
+        let (old, new) = (Build::of_site(), Build::of_site().rebuilt('b'));
+        let mut server = BuildServer::start(&old);
         let page = opened(&browser, &server.url).await;
-        page.wait_for_text("[role=alert]", "may have changed to another version").await;
+        assert_shows(&page, &old).await;
+        if storage == Storage::WithOfflineCache {
+            page.wait_until_stored().await;
+        }
+
+        server.serve(&new);
+        page.click("#primary").await;
+        page.wait_for_text(".transcript .output", "OK").await;
+        page.evaluate("location.hash = '#diagnose';").await;
+        page.click("#example").await;
+        if storage == Storage::WithOfflineCache {
+            page.wait_for_text(".finding.outage .cause", "may not take over").await;
+        } else {
+            page.wait_for_text("main [role=alert]", "If the site was updated").await;
+            page.wait_for_value("return document.querySelector('#paste').value !== '';").await;
+        }
+
+        page.evaluate("location.hash = '#lesson=redirects';").await;
+        page.reload().await;
+        page.find(&format!("html[data-build={}]", new.name())).await;
+        page.wait_for_text(".transcript .output", "OK").await;
     }
-    let server = BuildServer::start(&build.clone().with("worker.js", other.file("worker.js")));
-    let page = opened(&browser, &server.url).await.expecting_crash();
-    page.wait_for_text("#crash p", "The lab on the server was updated").await;
+}
+
+#[tokio::test]
+async fn progress_in_an_old_text_opens_offline() {
+    let Some(browser) = Browser::start_with(Storage::WithOfflineCache).await else { return };
+    let mut server = BuildServer::start(&Build::of_site());
+    let icon = format!("{}{}", server.url, site_url("favicon.svg"));
+    let page = browser.open(&icon, Screen::DESKTOP, Theme::Light).await;
+    let progress = include_str!("../../released/6928b8e/progress.json");
+    page.evaluate(&format!("Object.assign(localStorage, {progress});")).await;
+
+    // The course page fetches no lesson for itself.
+    page.goto(&format!("{}lessons.html", server.url)).await;
+    page.wait_until_stored().await;
+    server.stop();
+    page.click("#start").await;
+    page.find("html[data-kept] .transcript .output").await;
 }
 
 #[tokio::test]

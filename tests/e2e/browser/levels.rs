@@ -218,3 +218,35 @@ async fn typing_reaches_the_terminal_from_anywhere_and_a_slip_costs_no_move() {
     page.wait_for_text(".mistake", "MIGRATE 127.0.0.1 7000 \"\" 0 5000 KEYS").await;
     assert!(!player.has(".moves, .with-dock").await);
 }
+
+/// Holds back the requests to the worker until `release()` is called.
+const HOLD_REQUESTS: &str = "
+    const post = Worker.prototype.postMessage;
+    const held = [];
+    Worker.prototype.postMessage = function (data) { held.push([this, data]); };
+    window.release = () => {
+        Worker.prototype.postMessage = post;
+        held.forEach(([worker, data]) => worker.postMessage(data));
+    };";
+
+#[tokio::test]
+async fn a_drag_is_confirmed_before_the_lab_has_answered() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let url = server.lesson("level-1");
+    let player = Player::open(&browser, &url, InputDevice::Mouse, Theme::Light).await;
+    let page = &player.page;
+    player.make(&press("#primary")).await;
+    player.make(&press("[data-gesture='add master']")).await;
+
+    let from = page.center_of(".slot-drag .selected").await;
+    let to = page.center_of("#stage [data-port='7001']").await;
+    page.evaluate(HOLD_REQUESTS).await;
+    page.drag(from, to).await;
+    page.wait_for_text(".taken", "Moving the slots").await;
+    assert!(!player.has(".slot-drag").await, "the picture no longer asks for a drag");
+
+    page.evaluate("release();").await;
+    page.tick_until_found(AT_REST).await;
+    assert!(!player.has(".taken").await);
+}

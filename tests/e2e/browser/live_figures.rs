@@ -10,12 +10,12 @@ use serde_json::json;
 use super::course::PythonServer;
 use super::reading::SITE;
 
-/// Holds the download of the module back until `release()` is called.
+/// Holds the front page's download of the module back until `release()` is called.
 const HOLD_MODULE: &str = "
     const held = new Promise((resolve) => window.release = resolve);
     const realFetch = fetch;
     window.fetch = async (url, ...rest) => {
-        if (String(url).includes('figures_bg')) await held;
+        if (location.pathname === '/lessons.html' && String(url).endsWith('.wasm')) await held;
         return realFetch(url, ...rest);
     };";
 
@@ -103,4 +103,28 @@ async fn the_sandbox_shows_its_gossip_and_opens_a_message() {
     page.wait_for_text(".bus-message", "2296 bytes").await;
     page.click(".next-message").await;
     page.wait_for_text(".bus-message", "Gossip about").await;
+}
+
+/// Keeps every request of the figure `slots` from its worker, as if that were computing.
+const STALL_SLOTS: &str = "
+    const post = Worker.prototype.postMessage;
+    Worker.prototype.postMessage = function (data) {
+        if (data.definition) this.isStalled = JSON.parse(data.definition).name === 'slots';
+        if (this.isStalled) window.hasStalled = true;
+        else post.call(this, data);
+    };";
+
+#[tokio::test]
+async fn a_busy_figure_holds_up_no_other() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = CliServer::start();
+    let page = browser.blank(Screen::DESKTOP, Theme::Light).await;
+    page.cdp("Page.addScriptToEvaluateOnNewDocument", json!({ "source": STALL_SLOTS })).await;
+    page.goto(&format!("{}lessons.html", server.url)).await;
+
+    let scroll_to = |name| format!("document.getElementById('figure.{name}').scrollIntoView();");
+    page.evaluate(&scroll_to("slots")).await;
+    page.wait_for_value("return window.hasStalled;").await;
+    page.evaluate(&scroll_to("redirects")).await;
+    page.find("[id='figure.redirects'][data-live]").await;
 }

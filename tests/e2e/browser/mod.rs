@@ -29,6 +29,7 @@ mod lesson;
 mod level_player;
 mod levels;
 mod live_figures;
+mod loading;
 mod machines;
 mod newcomer;
 mod pictures;

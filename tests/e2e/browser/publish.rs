@@ -8,11 +8,11 @@ use std::process::{Command, Output};
 
 use hashslot_core::lab::own_key;
 use hashslot_tests::binary;
-use hashslot_tests::browser::{Browser, Page, Screen, Storage, Theme, Twin, site};
+use hashslot_tests::browser::{Browser, Page, Screen, Storage, Theme, Twin, site, site_url};
 use hashslot_tests::report::skip;
 use serde_json::json;
 
-use super::course::{HAS_WORKER, PythonServer, course, lesson, publish};
+use super::course::{PythonServer, course, lesson, publish};
 
 const TWO_STEPS: &str = "```lab\n> SET b 2\nOK\n```\n\nThen:\n\n```lab\n> GET b\n\"2\"\n```";
 
@@ -96,7 +96,7 @@ fn a_site_has_no_notes_and_works_on_github_pages() {
     assert!(out.join(".nojekyll").is_file());
     let printed = String::from_utf8(publish(&folder, "--out", &out).stdout).unwrap();
     assert!(printed.contains(": 1 lesson, and"), "{printed}");
-    let style = fs::read_to_string(out.join("lab.css")).unwrap();
+    let style = fs::read_to_string(out.join(site_url("lab.css"))).unwrap();
     assert!(!style.contains("light-dark("), "Safari has this function only since 17.5");
 }
 
@@ -195,7 +195,7 @@ async fn two_sites_on_one_origin_share_no_progress_and_no_cache() {
     page.click("#primary").await;
     page.wait_for_value("return Object.values(localStorage).some((it) => /^done /.test(it));")
         .await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
     // Two sites of one released build shared this cache.
     let fill = format!(
         "return caches.open('hashslot 0123456789abcdef').then((cache) => Promise.all(
@@ -206,7 +206,7 @@ async fn two_sites_on_one_origin_share_no_progress_and_no_cache() {
 
     visit(&page, &format!("{b}#page")).await;
     page.wait_for_text("#primary", "SET b 2").await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
     let left = "return caches.open('hashslot 0123456789abcdef').then((cache) => cache.keys())
         .then((all) => all.map((it) => it.url).sort());";
     let others = [format!("{a}old.js"), format!("{b}nested/"), format!("{b}nested/old.js")];
@@ -244,5 +244,23 @@ async fn progress_of_a_released_site_opens_on_that_site_only() {
     for place in ["#page", "#file=01-begin"] {
         visit(&page, &format!("{b}{place}")).await;
         page.wait_for_text("#primary", "GET b").await;
+    }
+}
+
+/// The Pages workflow gets its folder back from a build cache, which keeps no file of it.
+#[test]
+fn a_site_is_written_over_empty_folders_and_again_over_itself() {
+    if !has_page() {
+        return;
+    }
+    let (folder, out) = (course("over empty folders"), tempfile::tempdir().unwrap());
+    fs::create_dir_all(out.path().join("read/answers")).unwrap();
+    for _ in 0..2 {
+        let output = publish(&folder, "--out", out.path());
+        assert!(output.status.success(), "{}", stderr(&output));
+    }
+
+    for module in ["hashslot_bg.wasm", "tools_bg.wasm", "search_engine_bg.wasm"] {
+        assert!(out.path().join(site_url(module)).is_file(), "{module}");
     }
 }

@@ -8,7 +8,7 @@ use hashslot_tests::browser::{Browser, Page, Screen, Storage, Theme};
 use hashslot_tests::class::{ClassServer, LEVEL};
 
 use super::class::{assert_accessible, join};
-use super::course::{HAS_WORKER, PythonServer, course, lesson, publish};
+use super::course::{PythonServer, course, lesson, publish};
 
 const HAS_NO_NOTICE: &str = "return !document.querySelector('.notice');";
 
@@ -135,7 +135,7 @@ async fn a_published_lesson_is_corrected_and_keeps_its_answers() {
     let last_lesson = format!("{}#page", server.url);
     let page = browser.open(&last_lesson, Screen::DESKTOP, Theme::Light).await;
     answer(&page, 1, 1).await;
-    page.wait_for_value(HAS_WORKER).await;
+    page.wait_until_stored().await;
     publish_with("Welcome.", 2);
     page.reload().await;
     page.wait_for_text("main.lesson", "Welcome.").await;

@@ -1,4 +1,5 @@
 //! The commands that need the page embedded in the binary, tested without a browser.
 
+mod budgets;
 mod serve;
 mod site;

@@ -6,6 +6,7 @@ use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 
 use hashslot_tests::binary;
+use hashslot_tests::browser::site_url;
 
 struct Server {
     process: Child,
@@ -58,12 +59,13 @@ impl Drop for Server {
 fn each_file_has_its_type_and_its_smallest_form() {
     let server = Server::start();
     for (path, media_type) in [
-        ("/", "text/html"),
-        ("/lab.css", "text/css"),
-        ("/page.js", "text/javascript"),
-        ("/hashslot_bg.wasm", "application/wasm"),
-        ("/favicon.svg", "image/svg+xml"),
+        ("", "text/html"),
+        ("lab.css", "text/css"),
+        ("page.js", "text/javascript"),
+        ("hashslot_bg.wasm", "application/wasm"),
+        ("favicon.svg", "image/svg+xml"),
     ] {
+        let path = &format!("/{}", site_url(path));
         let (plain_head, plain) = server.get(path, "");
         assert!(plain_head.contains(&format!("content-type: {media_type}")), "{plain_head}");
         assert!(!plain_head.contains("content-encoding"), "{plain_head}");
@@ -78,11 +80,14 @@ fn each_file_has_its_type_and_its_smallest_form() {
 #[test]
 fn a_file_that_the_browser_has_is_not_sent_again() {
     let server = Server::start();
-    let (head, _) = server.get("/lab.css", "");
+    let (head, _) = server.get("/lessons.html", "");
     let tag = head.lines().find_map(|line| line.strip_prefix("etag: ")).expect("it has a tag");
-    let (head, body) = server.get("/lab.css", &format!("if-none-match: {tag}\r\n"));
+    let (head, body) = server.get("/lessons.html", &format!("if-none-match: {tag}\r\n"));
     assert!(head.starts_with("HTTP/1.1 304"), "{head}");
-    assert!(body.is_empty());
+    assert!(body.is_empty() && head.contains("cache-control: no-cache"), "{head}");
+
+    let (head, _) = server.get(&format!("/{}", site_url("lab.css")), "");
+    assert!(head.contains("immutable"), "a file with a hash needs no request at all: {head}");
 }
 
 #[test]

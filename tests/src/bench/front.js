@@ -67,8 +67,11 @@ window.bench = (() => {
 
     /** The module's memory after a simulated hour of the first figure, over that after ten minutes. */
     async memoryGrowth() {
-      const { default: init, Figure, Locale } = await import(new URL("figures.js", location));
-      const { memory } = await init({ module_or_path: "figures_bg.wasm" });
+      const { build } = document.documentElement.dataset;
+      const files = await (await fetch(`manifest.${build}.json`)).json();
+      const lab = await import(new URL(files["hashslot.js"].url, location));
+      const { memory } = await lab.default({ module_or_path: files["hashslot_bg.wasm"].url });
+      const { Figure, Locale } = lab;
       const cluster = new Figure(figure("cluster").dataset.figure);
       const locale = new Locale("en", "");
       const sizes = [];

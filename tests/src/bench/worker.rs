@@ -4,11 +4,11 @@ use serde_json::Value;
 
 use super::world::WORKLOAD;
 use super::{Goal, Measurement};
-use crate::browser::{Browser, FileServer, Screen, Theme};
+use crate::browser::{Browser, FileServer, Screen, Theme, site_url};
 
 /// A worker script that times a ten-minute run and a thousand seeks in it.
 const WORKER: &str = r#"
-import init, { Trial } from "./hashslot.js";
+let Trial;
 
 const RUN_MS = 600_000;
 const SEEKS = 1_000;
@@ -52,8 +52,10 @@ function thousand(memory) {
 
 addEventListener("unhandledrejection", ({ reason }) => postMessage(String(reason)));
 
-addEventListener("message", async ({ data: workload }) => {
-  const { memory } = await init({ module_or_path: "hashslot_bg.wasm" });
+addEventListener("message", async ({ data: [bindings, module, workload] }) => {
+  const lab = await import(`./${bindings}`);
+  const { memory } = await lab.default({ module_or_path: module });
+  Trial = lab.Trial;
   const small = [speed(null), speed(workload), seekP95(null), seekP95(workload)];
   postMessage([...small, ...thousand(memory)]);
 });
@@ -61,11 +63,12 @@ addEventListener("message", async ({ data: workload }) => {
 
 /// JavaScript that starts the worker. `ANSWER` polls for its result.
 fn start_script() -> String {
+    let [bindings, module] = ["hashslot.js", "hashslot_bg.wasm"].map(site_url);
     format!(
         "const worker = new Worker('trial.js', {{ type: 'module' }});
         worker.onmessage = ({{ data }}) => {{ window.trial = data; }};
         worker.onerror = (error) => {{ window.trial = error.message ?? 'it did not load'; }};
-        worker.postMessage('{WORKLOAD}');"
+        worker.postMessage(['{bindings}', '{module}', '{WORKLOAD}']);"
     )
 }
 

@@ -1,17 +1,18 @@
 //! A web server that can switch between builds of the web app, stop, or hang. It keeps its address,
 //! so that the browser's cache for the origin stays valid.
 //!
-//! Another build is simulated by replacing the build name in every file of the site.
+//! Another build is simulated by replacing hashes, in the names and the texts of the files.
 
 use std::collections::BTreeMap;
 use std::fs;
 use std::net::TcpListener;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 
 use axum::Router;
 use axum::http::{StatusCode, Uri, header};
 use axum::response::{IntoResponse, Redirect, Response};
+use hashslot_manifest::{Manifest, has_hash};
 use tokio::sync::oneshot;
 
 use super::site;
@@ -44,20 +45,34 @@ impl Build {
         &self.name
     }
 
-    /// Returns a copy whose build name is `letter` repeated.
+    /// Returns a copy whose build name is `letter` repeated, as after a change to a page.
     pub fn renamed(&self, letter: char) -> Build {
+        self.with_hashes(letter, &[])
+    }
+
+    /// Like [`Build::renamed`], as after a change to every script, style sheet and module.
+    pub fn rebuilt(&self, letter: char) -> Build {
+        let hashed = self.names().filter(|name| has_hash(name) && !Manifest::is_file_name(name));
+        let hashes = Vec::from_iter(hashed.filter_map(|name| name.rsplit('.').nth(1)));
+        self.with_hashes(letter, &hashes)
+    }
+
+    fn with_hashes(&self, letter: char, hashes: &[&str]) -> Build {
         let name = letter.to_string().repeat(self.name.len());
-        let mut files = self.files.clone();
-        let old = self.name.as_bytes();
-        // Without optimization, indexing a slice is many times faster than `windows`.
-        for bytes in files.values_mut().map(Vec::as_mut_slice) {
-            let mut at = 0;
-            while at < bytes.len() {
-                if bytes[at] == old[0] && bytes[at..].starts_with(old) {
-                    bytes[at..at + old.len()].copy_from_slice(name.as_bytes());
-                }
-                at += 1;
-            }
+        let change = |text: &str| {
+            let renew =
+                |text: String, old: &&str| text.replace(old, &format!("{:.4}{old:.12}", name));
+            hashes.iter().fold(text.replace(&self.name, &name), renew)
+        };
+
+        let mut files = BTreeMap::new();
+        for (file, bytes) in &self.files {
+            let has_links = [".html", ".js"].iter().any(|ending| file.ends_with(ending));
+            let bytes = match has_links || Manifest::is_file_name(file) {
+                true => change(&String::from_utf8_lossy(bytes)).into_bytes(),
+                false => bytes.clone(),
+            };
+            files.insert(change(file), bytes);
         }
         Build { name, files }
     }
@@ -126,6 +141,7 @@ pub struct BuildServer {
     pub url: String,
     host: Host,
     port: u16,
+    requests: Arc<Mutex<Vec<String>>>,
     running: Option<(oneshot::Sender<()>, JoinHandle<()>)>,
 }
 
@@ -135,10 +151,10 @@ impl BuildServer {
     }
 
     pub fn start_as(host: Host, build: &Build) -> BuildServer {
-        let mut server =
-            BuildServer { url: String::new(), host, port: ports::take(1), running: None };
+        let port = ports::take(1);
+        let url = format!("http://127.0.0.1:{port}/");
+        let mut server = BuildServer { url, host, port, requests: Arc::default(), running: None };
         server.serve(build);
-        server.url = format!("http://127.0.0.1:{}/", server.port);
         server
     }
 
@@ -147,7 +163,14 @@ impl BuildServer {
         self.stop();
         let listener = self.listen();
         let (host, files) = (self.host, Arc::new(build.files.clone()));
-        let respond = move |uri: Uri| std::future::ready(host.respond(&files, uri.path()));
+        let requests = self.requests.clone();
+        let respond = move |uri: Uri| {
+            requests
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .push(uri.path()[1..].to_owned());
+            std::future::ready(host.respond(&files, uri.path()))
+        };
         let routes = Router::new().fallback(respond);
         let (stop, stopped) = oneshot::channel();
         // A dedicated runtime closes all connections when it ends, as a process would.
@@ -164,6 +187,11 @@ impl BuildServer {
             });
         });
         self.running = Some((stop, thread));
+    }
+
+    /// The names of the files that were requested since the last call, in order.
+    pub fn take_requests(&self) -> Vec<String> {
+        std::mem::take(&mut self.requests.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
     /// Stops the server and closes all its connections.

@@ -23,7 +23,7 @@ pub const HOST: &str = "lab.test";
 /// Whether pages may use browser storage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Storage {
-    /// Storage, but no service worker: its copy of the site costs as much CPU time as a short test.
+    /// Storage, but no service worker: the copy of the site costs as much CPU time as a short test.
     Open,
     /// Storage and the service worker, as in a user's browser.
     WithOfflineCache,

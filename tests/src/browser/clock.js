@@ -11,6 +11,7 @@ window.pageClock ??= (() => {
   const CLASS_PUSH = /^\{"(lead|overview)":/;
   const { setTimeout: setReal, clearTimeout: clearReal } = window;
   const pauses = new Map();
+  const lengths = new Set();
   const deferred = new Set();
   const requests = new Map();
   let isHeld = false;
@@ -28,6 +29,8 @@ window.pageClock ??= (() => {
       callback(...args);
     };
     const id = setReal(run, ms);
+    run.ms = ms;
+    lengths.add(ms);
     if (ms < PAUSE_MIN_MS) deferred.add(id);
     else pauses.set(id, run);
     if (isHeld && pauses.has(id)) clearReal(id);
@@ -45,7 +48,7 @@ window.pageClock ??= (() => {
   window.Worker = new Proxy(Worker, {
     construct(RealWorker, args) {
       const worker = new RealWorker(...args);
-      if (!String(args[0]).startsWith("worker.js")) background.add(worker);
+      if (!String(args[0]).startsWith("worker.")) background.add(worker);
       return worker;
     },
   });
@@ -125,6 +128,11 @@ window.pageClock ??= (() => {
         await new Promise(requestAnimationFrame).then(nextTask).then(this.settle);
       } while (hasChanged);
       observer.disconnect();
+    },
+    /** Ends the pauses of this length. Returns whether there has been one in this document. */
+    endPausesOf(ms) {
+      for (const run of [...pauses.values()]) if (run.ms === ms) run();
+      return lengths.has(ms);
     },
     /** Ends the current pauses, and settles. */
     tick() {

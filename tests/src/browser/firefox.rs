@@ -8,17 +8,14 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
 use super::page::Screen;
+use super::remote::{self, Remote, poll};
 use super::{inspection, root};
 use crate::ports;
 use crate::report::skip;
-use crate::wait::TIMEOUT;
-
-const POLL: Duration = Duration::from_millis(100);
 
 /// A running Firefox with a fresh profile.
 pub struct Firefox {
@@ -56,7 +53,8 @@ impl Firefox {
             return None;
         };
         let process = Process { child, profile };
-        let stream = BufReader::new(poll(|| TcpStream::connect(("127.0.0.1", port)).ok()));
+        let stream =
+            BufReader::new(poll("Firefox", || TcpStream::connect(("127.0.0.1", port)).ok()));
         let mut firefox = Firefox { stream, _process: process };
         firefox.receive();
         firefox.call("WebDriver:NewSession", &json!({}));
@@ -72,9 +70,7 @@ impl Firefox {
         let size = json!({ "width": outer(screen.width, 0), "height": outer(screen.height, 1) });
         self.call("WebDriver:SetWindowRect", &size);
         self.call("WebDriver:Navigate", &json!({ "url": format!("{url}#lesson={lesson}") }));
-        let is_ready =
-            "return !!document.querySelector('#primary') && !!document.querySelector('.node');";
-        poll(|| (self.evaluate(is_ready) == json!(true)).then_some(()));
+        self.wait_for("!!document.querySelector('#primary') && !!document.querySelector('.node')");
         assert_eq!(self.evaluate("return innerWidth;"), json!(screen.width));
         self.evaluate(&inspection::install());
         loop {
@@ -84,11 +80,6 @@ impl Firefox {
                 return inspection::faults(lesson, &seen);
             }
         }
-    }
-
-    fn evaluate(&mut self, script: &str) -> Value {
-        let parameters = json!({ "script": script, "args": [], "newSandbox": false });
-        self.call("WebDriver:ExecuteScript", &parameters)["value"].take()
     }
 
     fn call(&mut self, command: &str, parameters: &Value) -> Value {
@@ -110,14 +101,9 @@ impl Firefox {
     }
 }
 
-fn poll<T>(mut check: impl FnMut() -> Option<T>) -> T {
-    let begun = Instant::now();
-    loop {
-        if let Some(found) = check() {
-            return found;
-        }
-        assert!(begun.elapsed() < TIMEOUT, "Firefox is not ready");
-        std::thread::sleep(POLL);
+impl Remote for Firefox {
+    fn send(&mut self, command: remote::Command, parameters: Value) -> Value {
+        self.call(&format!("WebDriver:{command:?}"), &parameters)["value"].take()
     }
 }
 

@@ -17,6 +17,7 @@ use super::chromium::{Chromium, Storage};
 use super::driver::Driver;
 use super::prerequisites::Programs;
 use super::servers::FileServer;
+use super::site_url;
 
 const FLAGS: [&str; 4] = [
     "--renderer-process-limit=1",
@@ -25,7 +26,7 @@ const FLAGS: [&str; 4] = [
     "--enable-features=NetworkServiceInProcess2",
 ];
 
-const HOLD_MODULE: &str = "return WebAssembly.compileStreaming(fetch('hashslot_bg.wasm'))
+const HOLD_MODULE: &str = "return WebAssembly.compileStreaming(fetch(arguments[0]))
     .then((module) => { window.heldModule = module; });";
 
 /// A stack, so that the warmest browsers do most of the work.
@@ -68,8 +69,8 @@ async fn launch(programs: &Programs) -> WebDriverResult<Chromium> {
     let driver = Driver::start_supervised(&programs.chromedriver);
     let chromium = Chromium::launch(driver, programs, Storage::Open, &FLAGS).await;
     let server = FileServer::start().await;
-    chromium.session.goto(format!("{}favicon.svg", server.url)).await?;
-    chromium.session.execute(HOLD_MODULE, Vec::new()).await?;
+    chromium.session.goto(format!("{}{}", server.url, site_url("favicon.svg"))).await?;
+    chromium.session.execute(HOLD_MODULE, vec![json!(site_url("hashslot_bg.wasm"))]).await?;
     Ok(chromium)
 }
 

@@ -8,7 +8,7 @@ use axum::http::header::CONTENT_TYPE;
 use axum::routing::get;
 use tower_http::services::ServeDir;
 
-use super::site;
+use super::{site, site_url};
 use crate::binary;
 
 /// `hashslot serve` on a free port, killed on drop.
@@ -75,13 +75,13 @@ impl FileServer {
     /// Starts the server with the script `name` replaced or added.
     pub async fn start_with(name: &str, script: &'static str) -> FileServer {
         let answer = move || async move { ([(CONTENT_TYPE, "text/javascript")], script) };
-        let path = format!("{}/{name}", Self::PATH);
+        let path = format!("{}/{}", Self::PATH, site_url(name));
         Self::listen(Router::new().route(&path, get(answer))).await
     }
 
     /// Starts the server so that requests for the file `name` never complete.
     pub async fn start_hanging_on(name: &str) -> FileServer {
-        let path = format!("{}/{name}", Self::PATH);
+        let path = format!("{}/{}", Self::PATH, site_url(name));
         Self::listen(Router::new().route(&path, get(std::future::pending::<()>))).await
     }
 

@@ -1,4 +1,4 @@
-//! `write-pages SITE OUT`: renders the built-in static pages for the lab in `SITE` into `OUT`.
+//! `write-pages MANIFEST OUT`: renders the built-in static pages for a built site into `OUT`.
 //!
 //! `hashslot site` writes the same pages, but this program needs only the core to be built.
 
@@ -7,31 +7,33 @@ use std::sync::Arc;
 use std::{env, fs, thread};
 
 use anyhow::{Context, Result, bail};
+use hashslot_manifest::Manifest;
 use hashslot_pages::{Options, Site, Solutions};
 use hashslot_translation::{Domain, Language, Translation};
 
 fn main() -> Result<()> {
     let args: Vec<PathBuf> = env::args_os().skip(1).map(PathBuf::from).collect();
-    let [lab, out] = &args[..] else { bail!("usage: write-pages SITE OUT") };
+    let [manifest, out] = &args[..] else { bail!("usage: write-pages MANIFEST OUT") };
     thread::scope(|scope| {
-        let spawn = |language| scope.spawn(move || write(&site(lab, language)?, out));
+        let spawn = |language| scope.spawn(move || write(&site(manifest, language)?, out));
         let threads: Vec<_> = Language::all().map(spawn).collect();
         threads.into_iter().try_for_each(|thread| thread.join().expect("rendering does not panic"))
     })
 }
 
-fn site(lab: &Path, language: &'static Language) -> Result<Site> {
-    let index = fs::read_to_string(lab.join("index.html")).context("the lab is not built")?;
-    let build = index.split("data-build=\"").nth(1).and_then(|rest| rest.split('"').next());
+fn site(manifest_path: &Path, language: &'static Language) -> Result<Site> {
+    let json = fs::read(manifest_path).context("the lab is not built")?;
+    let manifest = Manifest::from_json(&json).context("the manifest is damaged")?;
+
     let mut translation = Translation::new(language);
     for domain in Domain::ALL {
-        let path = lab.join(domain.site_file(language));
+        let path = manifest_path.with_file_name(domain.site_file(language));
         if path.exists() {
             translation.add(domain, &fs::read_to_string(path)?)?;
         }
     }
     Ok(Site::built_in(Options {
-        build: build.context("index.html has no build id")?.to_owned(),
+        manifest: Arc::new(manifest),
         solutions: Solutions::Shown,
         translation: Arc::new(translation),
         ..Options::default()

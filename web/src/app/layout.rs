@@ -169,7 +169,7 @@ impl Layout<'_> {
                 motion={model.motion} pace={model.pace} ringed={model.panels.ringed.clone()}
                 layers={model.layers.or(debrief.map(|debrief| debrief.layers))}
                 question={model.question()} aliases={self.aliases.clone()}
-                redirects={model.redirects.clone()}
+                redirects={model.redirects.clone()} taken={model.taken}
                 is_calm={!model.is_sandbox() && model.mode != PageMode::Served} />
         }
     }

@@ -28,6 +28,7 @@ use crate::lab::model::{Action, Aliases, Arrival, Model, PageMode};
 use crate::lab::pacing::use_playback;
 use crate::lab::polling::use_polling;
 use crate::lab::progress::use_progress;
+use crate::lab::recovery::use_crash_recovery;
 use crate::lab::reveal::{is_setup, must_return};
 use crate::lab::sandbox_clock::use_sandbox_clock;
 use crate::lab::worlds::{ServerMode, World, Worlds, use_world};
@@ -70,6 +71,7 @@ pub fn App(props: &Props) -> Html {
     use_title(&here);
     use_dropped_files(&worlds, here.mode.takes_files() && worlds.shown == World::Page);
     use_busy_indicator(&page);
+    use_crash_recovery(&here, &page);
     use_auto_advance(&here, &page);
     use_polling(&there, &server, &worlds);
     let (model, client) = match worlds.shown {

@@ -1,6 +1,5 @@
 //! The ground floor: the browser's storage, files, language and document. Nothing here knows a lab.
 
-pub mod catalogue;
 pub mod crash;
 pub mod dom;
 pub mod files;
@@ -9,3 +8,4 @@ pub mod media;
 pub mod site;
 pub mod storage;
 pub mod texts;
+pub mod workers;

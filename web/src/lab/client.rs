@@ -6,10 +6,11 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use gloo::utils::window;
 use hashslot_base::SimDuration;
 use yew::prelude::*;
 
-use super::model::{Action, Model};
+use super::model::{Action, Arrival, Model};
 use super::query::{Answer, Query};
 use super::route::Route;
 use super::transport::{ConnectionState, Transport};
@@ -248,6 +249,22 @@ impl LabClient {
                 ));
             },
         );
+    }
+
+    /// Replaces a crashed worker, and restores the last checkpoint. Without one, nothing has opened
+    /// yet, and the page starts again.
+    pub(super) fn recover(&self, arrival: Arrival) {
+        let Some(source) = self.checkpoint() else {
+            // Only a page of another origin may not be reloaded.
+            return window().location().reload().unwrap_or_default();
+        };
+
+        self.transport.restart();
+        let model = self.model.clone();
+        self.fetch(RequestKind::OpenText { file: "kept".to_owned(), source }, move |answer| {
+            model.dispatch(Action::Arrived(arrival, answer));
+            model.dispatch(Action::HoldSandbox);
+        });
     }
 
     /// Dispatches an action to the model.

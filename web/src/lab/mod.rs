@@ -8,7 +8,6 @@
 pub mod busy;
 pub mod client;
 pub mod course;
-pub mod examination;
 pub mod history;
 pub mod model;
 pub mod moves;
@@ -21,6 +20,7 @@ pub mod polling;
 pub mod progress;
 pub mod query;
 pub mod reading;
+pub mod recovery;
 pub mod reveal;
 pub mod revision;
 pub mod route;

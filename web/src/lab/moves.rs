@@ -4,6 +4,7 @@ use hashslot_lesson::format::{Gesture, Move, Object, Play};
 use hashslot_sim::step::Port;
 
 use super::client::LabClient;
+use super::model::Action;
 use super::nodes::Nodes;
 use super::perform::{perform_all, perform_in_level, show_refusal};
 use super::{RequestKind, ResponseKind, ViewState};
@@ -54,20 +55,27 @@ fn expand_with(
 
 /// Plays a move in whatever activity is shown.
 pub fn play(client: &LabClient, shown: &ViewState, play: Play) {
-    let (handle, then_shown) = (client.clone(), shown.clone());
-    expand(client, shown, play, move |lines| {
-        if !lines.is_empty() {
-            perform_all(&handle, &then_shown, lines);
-        }
-    });
+    let (new_node, shown) = (Nodes(shown).free_port(), shown.clone());
+    take(client, play, Some(new_node), move |client, lines| perform_all(client, &shown, lines));
 }
 
 /// Plays a move that a level offers.
 pub fn play_in_level(client: &LabClient, play: Play) {
+    take(client, play, None, perform_in_level);
+}
+
+/// Shows at once that a move was taken, since its outcome may need a second, and then performs it.
+fn take(
+    client: &LabClient,
+    play: Play,
+    new_node: Option<u16>,
+    perform: impl FnOnce(&LabClient, Vec<String>) + 'static,
+) {
+    client.dispatch(Action::Take(Some(play.gesture)));
+
     let handle = client.clone();
-    expand_with(client, play, None, move |lines| {
-        if !lines.is_empty() {
-            perform_in_level(&handle, lines);
-        }
+    expand_with(client, play, new_node, move |lines| match lines.is_empty() {
+        true => handle.dispatch(Action::Take(None)),
+        false => perform(&handle, lines),
     });
 }

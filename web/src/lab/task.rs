@@ -1,53 +1,33 @@
-//! The tasks that run in a worker of their own (`study.js`), beside the lab.
+//! The tasks that run in a worker of their own (`task_worker.js`), beside the lab.
 
 use std::cell::Cell;
 use std::rc::Rc;
 
 use gloo::events::EventListener;
-use hashslot_analysis::Job;
-use hashslot_lab::authoring;
 use js_sys::Promise;
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker};
 use yew::Callback;
 
-use super::examination::Text;
-use super::transport::spawn_worker;
 use super::wire;
-use crate::browser::crash;
 use crate::browser::locale::t;
+use crate::browser::{crash, workers};
+use hashslot_web_tasks::Task;
 
-/// The error if the browser refuses to start a worker.
+/// The error if the browser refuses to start a worker, or the tools cannot be fetched.
 pub fn no_worker() -> String {
-    t!("the browser cannot start a worker: check the network, and open the lab in a tab of its own")
+    t!("this tool could not start: check the network, and open the lab in a tab of its own. If \
+        the site was updated just now, copy any text that you have pasted, and reload the page")
 }
 
 /// Reports the `error` event of a task worker as a crash if it is one, and returns the text for
 /// the user. A plain event means that the script could not be loaded.
 pub fn report_failure(event: &Event) -> String {
     let Some(panic) = event.dyn_ref::<ErrorEvent>() else { return no_worker() };
-    crash::report(&panic.message());
+    crash::report_in_worker(&panic.message());
     t!("the work has stopped because of an error")
-}
-
-/// A message to such a worker. The reply is a `Result` with a message for the user as its error.
-#[derive(Serialize, Deserialize)]
-pub enum Task {
-    /// A job of a study; yields an `Outcome`.
-    Study(Box<Job>),
-    /// The texts of Diagnose; yields an `Examination`.
-    Examine(Vec<Text>),
-    /// The files of a deployment so far; yields the paths of the files that they use.
-    WantedFiles(Vec<Text>),
-    /// The test of a draft; yields a `Report`.
-    Check(String),
-    /// An action of the editor at a line; yields an `Edit`.
-    Edit { text: String, line: usize, action: authoring::Action },
-    /// Yields the URL fragment that opens a draft.
-    Link { file: String, text: String },
 }
 
 /// One task in a new worker, which ends with the task or when this is dropped.
@@ -63,7 +43,8 @@ impl RunningTask {
         task: &Task,
         on_end: Callback<Result<T, String>>,
     ) -> Option<RunningTask> {
-        let worker = spawn_worker("study.js")
+        let worker = workers::start_tasks()
+            .ok()
             .filter(|worker| worker.post_message(&wire::encode(task)).is_ok());
         let Some(worker) = worker else {
             on_end.emit(Err(no_worker()));

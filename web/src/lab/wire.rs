@@ -32,8 +32,8 @@ pub fn encode<T: Serialize>(value: &T) -> JsValue {
     Uint8Array::from(&bytes[..]).into()
 }
 
-/// Decodes a message from a worker or to one. Both ends run the same wasm file, so a decoding error
-/// is a bug and panics.
+/// Decodes a message from a worker or to one. Both ends come from the same build, so a decoding
+/// error is a bug and panics.
 pub fn decode<T: DeserializeOwned>(data: &JsValue) -> T {
     try_decode(data).expect("both ends speak the same version")
 }

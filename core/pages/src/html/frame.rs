@@ -20,7 +20,7 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Mark
         meta name="description" content=(description);
         (PreEscaped(site.social_tags(&site.path(page), title, description)))
         @if page.is_translated() { (PreEscaped(site.alternate_links(&page.path()))) }
-        script type="module" src={ (ROOT) "read.js?" (site.options.build) } {}
+        script type="module" src={ (ROOT) (site.options.manifest.url("read.js")) } {}
     };
     let body = html! {
         body.read {
@@ -43,18 +43,19 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Mark
 
 /// Renders an HTML document with the style sheet of the pages.
 pub fn document(site: &Site, title: &str, head: &Markup, body: &Markup) -> String {
-    let build = &site.options.build;
+    let manifest = &site.options.manifest;
     let document = html! {
         (DOCTYPE)
-        html lang=(site.language().tag) {
+        html lang=(site.language().tag) data-build=(manifest.build()) {
             head {
                 meta charset="utf-8";
                 meta http-equiv="Content-Security-Policy" content=(POLICY);
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 meta name="color-scheme" content="light dark";
                 title { (title) " \u{b7} " (site.name()) }
-                link rel="icon" href={ (ROOT) "favicon.svg?" (build) } type="image/svg+xml";
-                link rel="stylesheet" href={ (ROOT) "read.css?" (build) };
+                link rel="icon" href={ (ROOT) (manifest.url("favicon.svg")) } type="image/svg+xml";
+                link rel="stylesheet" href={ (ROOT) (manifest.url("read.css")) };
+                script defer src={ (ROOT) (manifest.url("old_browser.js")) } {}
                 (head)
             }
             (body)

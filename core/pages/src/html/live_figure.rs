@@ -75,7 +75,7 @@ impl<'a> Rendered<'a> {
         let link = html! { h1 { a href={ (ROOT) (origin) } target="_blank" { (title) } } };
         let head = html! {
             meta name="robots" content="noindex";
-            script type="module" src={ (ROOT) "figure.js?" (self.site.options.build) } {}
+            script type="module" src={ (ROOT) (self.site.options.manifest.url("figure.js")) } {}
         };
         let body = html! { body.read.alone { main { (self.with_links(&link)) } } };
         (self.path.clone(), frame::document(self.site, title, &head, &body).into())

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use hashslot_base::Layers;
-use hashslot_lesson::format::LookTarget;
+use hashslot_lesson::format::{Gesture, LookTarget};
 use yew::AttrValue;
 
 use super::{Arrival, ClusterCopy, Doctor, Editor, Pace, Sheet, Tab, TerminalInput};
@@ -53,6 +53,8 @@ pub enum Action {
     Terminal(TerminalInput),
     TogglePresent,
     Busy(bool),
+    /// A gesture was sent to the lab; `None` if the lab has refused it.
+    Take(Option<Gesture>),
     /// A lesson was opened: how it was entered, and the lab's response.
     Arrived(Arrival, ResponseKind),
     /// Shows an important notice; `None` dismisses it.

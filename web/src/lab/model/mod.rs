@@ -16,6 +16,7 @@ use std::sync::Arc;
 
 use hashslot_base::Layers;
 use hashslot_diagnosis::report::Diagnosis;
+use hashslot_lesson::format::Gesture;
 use yew::prelude::*;
 
 use super::reveal::{Hold, Revealed};
@@ -59,6 +60,8 @@ pub struct Model {
     pub note: Option<AttrValue>,
     /// Whether a request has been pending for a noticeable time.
     pub is_busy: bool,
+    /// The gesture whose outcome the lab is computing.
+    pub taken: Option<Gesture>,
     pub arrival: Arrival,
     /// An important notice, shown until the user closes it.
     pub notice: Option<AttrValue>,

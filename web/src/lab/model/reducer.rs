@@ -41,6 +41,7 @@ impl Reducible for Model {
             Action::Acted(answer) => {
                 model.why = None;
                 model.picked = None;
+                model.taken = None;
                 model.actions += 1;
                 model.hold = model.hold.or_else(|| model.hold_for(&answer));
                 model.apply_response(answer);
@@ -93,6 +94,7 @@ impl Reducible for Model {
                 model.is_busy = is_busy;
                 model.forming = model.forming.filter(|_| is_busy);
             }
+            Action::Take(gesture) => model.taken = gesture,
             Action::Arrived(arrival, answer) => {
                 model.apply_response(answer);
                 model.arrival = arrival;
@@ -119,6 +121,8 @@ impl Model {
     }
 
     fn tell_terminal(&mut self, input: TerminalInput) {
+        // The terminal shows the lines of a gesture from here on.
+        self.taken = None;
         let is_echo = matches!(input, TerminalInput::Echo { .. });
         // The sandbox's terminal follows the lab's log, which has these lines too.
         if !(is_echo && self.is_sandbox()) {
@@ -129,14 +133,20 @@ impl Model {
 
     fn set_connection(&mut self, state: ConnectionState) {
         match state {
-            ConnectionState::Connected => self.connection = ConnectionStatus::Connected,
+            ConnectionState::Connected => {
+                self.connection = ConnectionStatus::Connected;
+                self.error.take_if(|error| *error == UiError::Crashed);
+            }
             // The trials of a result card form clusters too, which nobody waits for.
             ConnectionState::Forming(_) if self.is_level() => {}
             ConnectionState::Forming(progress) => self.forming = Some(render(&progress).into()),
             ConnectionState::Disconnected { retry_s } => {
                 self.connection = ConnectionStatus::Disconnected { retry_s }
             }
-            ConnectionState::Crashed => self.error = Some(UiError::Crashed),
+            ConnectionState::Crashed => {
+                self.error = Some(UiError::Crashed);
+                self.taken = None;
+            }
         }
     }
 
@@ -181,6 +191,7 @@ impl Model {
                 }
                 self.why = None;
                 self.hold = None;
+                self.taken = None;
                 self.motion = Playback::Paused;
                 self.arrival = Arrival::Anew;
                 self.redirects = Rc::default();

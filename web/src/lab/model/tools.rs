@@ -9,7 +9,7 @@ use hashslot_report::Text;
 use yew::AttrValue;
 
 use super::Aliases;
-use crate::lab::examination::Examination;
+use hashslot_web_tasks::Examination;
 
 /// The state of Diagnose that the whole page depends on.
 #[derive(Clone, Default, PartialEq)]

@@ -31,7 +31,6 @@ use main_thread::MainThreadEndpoint;
 use socket::SocketEndpoint;
 pub(crate) use socket::address as socket_address;
 use worker::WorkerEndpoint;
-pub use worker::spawn_worker;
 
 /// A connection to a lab. Clones share it.
 #[derive(Clone)]
@@ -222,9 +221,11 @@ impl Connection {
     fn on_crash(&self, why: &str) {
         if let Endpoint::Worker(worker) = &*self.endpoint.borrow() {
             worker.terminate();
+            crash::report_in_worker(why);
+        } else {
+            crash::report(why);
         }
         self.state.borrow_mut().pending.clear();
-        crash::report(why);
         (self.on_state)(ConnectionState::Crashed);
     }
 }

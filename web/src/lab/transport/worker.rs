@@ -2,12 +2,11 @@
 
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
-use gloo::utils::document;
 use wasm_bindgen::{JsCast, JsValue, UnwrapThrowExt};
-use web_sys::{ErrorEvent, MessageEvent, Worker, WorkerOptions, WorkerType};
+use web_sys::{ErrorEvent, MessageEvent, Worker};
 
 use super::{Connection, WeakConnection};
-use crate::browser::locale;
+use crate::browser::workers;
 use crate::lab::wire::{self, FromWorker};
 
 /// A worker and its event listeners. Dropping it terminates the worker.
@@ -19,7 +18,7 @@ pub struct WorkerEndpoint {
 impl WorkerEndpoint {
     /// Starts a worker; `None` if the browser allows none.
     pub fn start(connection: &WeakConnection) -> Option<WorkerEndpoint> {
-        let worker = spawn_worker("worker.js")?;
+        let worker = workers::start_lab().ok()?;
         let listeners =
             [message_listener(&worker, connection), error_listener(&worker, connection)];
         Some(WorkerEndpoint { _listeners: listeners, worker })
@@ -76,16 +75,4 @@ fn error_listener(worker: &Worker, connection: &WeakConnection) -> EventListener
             }
         }
     })
-}
-
-/// Starts a worker with a script of this build and posts the page's compiled module to it. `None`
-/// if the browser allows no worker.
-pub fn spawn_worker(script: &str) -> Option<Worker> {
-    let options = WorkerOptions::new();
-    options.set_type(WorkerType::Module);
-    options.set_name(locale::language().tag);
-    let version = document().document_element()?.get_attribute("data-build")?;
-    let worker = Worker::new_with_options(&format!("{script}?{version}"), &options).ok()?;
-    worker.post_message(&wasm_bindgen::module()).expect_throw("a compiled module can be posted");
-    Some(worker)
 }

@@ -11,11 +11,12 @@ use super::form::Form;
 use super::report::ReportView;
 use crate::browser::locale::{render, t};
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::examination::{Examination, Text};
 use crate::lab::model::{Action, Aliases, Arrival, ClusterCopy, CopySource, Doctor};
 use crate::lab::route::Route;
-use crate::lab::task::{RunningTask, Task};
+use crate::lab::task::RunningTask;
 use crate::lab::{RequestKind, history};
+use hashslot_web_tasks::Task;
+use hashslot_web_tasks::{Examination, Text};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -10,8 +10,9 @@ use web_sys::{DataTransfer, File};
 
 use crate::browser::files;
 use crate::browser::locale::t;
-use crate::lab::examination::Text;
-use crate::lab::task::{self, Task};
+use crate::lab::task;
+use hashslot_web_tasks::Task;
+use hashslot_web_tasks::Text;
 
 #[wasm_bindgen]
 extern "C" {

@@ -11,7 +11,8 @@ use super::folder::Folder;
 use super::traffic::answer_link;
 use crate::browser::files;
 use crate::browser::locale::{sentences, t};
-use crate::lab::examination::Text;
+use crate::browser::workers;
+use hashslot_web_tasks::Text;
 
 /// The most bytes in all files; the browser holds several copies of them.
 const FILES_BYTES_MAX: usize = 32_000_000;
@@ -48,6 +49,8 @@ pub struct Props {
 
 #[component]
 pub fn Form(props: &Props) -> Html {
+    use_effect_with((), |()| workers::preload_tools());
+
     let field = use_node_ref();
     let files = use_mut_ref(Vec::<Text>::new);
     let file_error = use_state(|| None::<AttrValue>);

@@ -15,8 +15,8 @@ use super::traffic::answer_link;
 use crate::browser::locale::{self, series, t, tn};
 use crate::lab::RequestKind;
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::examination::Examination;
 use crate::widgets::language;
+use hashslot_web_tasks::Examination;
 
 type Report = report::Report<Text>;
 type TimelineEntry = report::TimelineEntry<Text>;

@@ -6,9 +6,9 @@ use hashslot_lab::paste_link;
 use yew::prelude::*;
 
 use crate::browser::locale::t;
-use crate::lab::examination::Examination;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::sheet::SheetPanel;
+use hashslot_web_tasks::Examination;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -17,7 +17,8 @@ use crate::browser::files;
 use crate::lab::Lesson;
 use crate::lab::client::LabClient;
 use crate::lab::model::OpenDraft;
-use crate::lab::task::{RunningTask, Task};
+use crate::lab::task::RunningTask;
+use hashslot_web_tasks::Task;
 
 /// The pauses in typing after which the text is played and tested, in ms.
 const PREVIEW_AFTER_MS: u32 = 300;

@@ -4,9 +4,10 @@ use hashslot_lab::authoring::Draft;
 use yew::prelude::*;
 
 use crate::browser::files;
-use crate::lab::task::{RunningTask, Task};
+use crate::lab::task::RunningTask;
 use crate::widgets::link_field::LinkField;
 use crate::widgets::sheet::SheetPanel;
+use hashslot_web_tasks::Task;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

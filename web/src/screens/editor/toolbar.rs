@@ -11,7 +11,8 @@ use super::button;
 use super::state::{Event, State};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Sheet};
-use crate::lab::task::{RunningTask, Task};
+use crate::lab::task::RunningTask;
+use hashslot_web_tasks::Task;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {

@@ -22,7 +22,8 @@ use crate::browser::media::use_is_narrow;
 use crate::lab::Lesson;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, OpenDraft};
-use crate::lab::task::{RunningTask, Task};
+use crate::lab::task::RunningTask;
+use hashslot_web_tasks::Task;
 
 const FIRST_STEP: &str = "Choose Record, and do something with the cluster. You can keep it as \
                           steps, a prediction, a goal or an incident.";

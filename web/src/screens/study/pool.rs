@@ -14,9 +14,10 @@ use web_sys::{MessageEvent, Worker};
 use yew::Callback;
 
 use crate::browser::locale::render;
-use crate::lab::task::{Task, no_worker, report_failure};
-use crate::lab::transport::spawn_worker;
+use crate::browser::workers;
+use crate::lab::task::{no_worker, report_failure};
 use crate::lab::wire;
+use hashslot_web_tasks::Task;
 
 const WORKERS_MAX: usize = 8;
 
@@ -93,7 +94,7 @@ impl WorkerPool {
     }
 
     fn spawn(&self, index: usize) -> Option<PoolWorker> {
-        let worker = spawn_worker("study.js")?;
+        let worker = workers::start_tasks().ok()?;
         let listen = |kind: &'static str, read: fn(&web_sys::Event) -> Result<Outcome, String>| {
             let me = self.me.clone();
             EventListener::new(&worker, kind, move |event| {

@@ -36,6 +36,7 @@ use std::sync::Arc;
 
 use gloo::utils::window;
 use hashslot_base::{Layer, Layers, Slot};
+use hashslot_lesson::format::Gesture;
 use hashslot_lesson::format::{Block, LookTarget, Predict};
 pub use hashslot_stage::duration;
 use hashslot_stage::{
@@ -86,6 +87,16 @@ pub struct Props {
     pub aliases: Aliases,
     /// Whether the switches of the layers wait in their menu, as in a lesson.
     pub is_calm: bool,
+    /// The gesture whose outcome the lab is computing.
+    pub taken: Option<Gesture>,
+}
+
+/// The text that confirms a gesture until its outcome shows.
+fn taken_text(gesture: Gesture) -> String {
+    match gesture {
+        Gesture::MoveSlots | Gesture::Balance | Gesture::Drain => t!("Moving the slots ..."),
+        _ => t!("One moment ..."),
+    }
 }
 
 #[component]
@@ -228,7 +239,10 @@ pub fn StagePanel(props: &Props) -> Html {
                     { handlers.html(drawing.content) }
                 </svg>
             }
-            if can_move_slots && !is_mesh {
+            if let Some(gesture) = props.taken {
+                <p class="taken" role="status">{ taken_text(gesture) }</p>
+            }
+            if can_move_slots && !is_mesh && props.taken.is_none() {
                 <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
                     {on_select} />
             }

@@ -5,8 +5,7 @@ use hashslot_doctor::recording::Separated;
 use hashslot_doctor::{Paste, ReadError};
 use hashslot_lab::paste_link;
 use hashslot_message::Message;
-
-use crate::lab::examination::{Examination, Links, Text};
+use hashslot_web_tasks::{Examination, Links, Text};
 
 /// Reads and diagnoses `texts`. An error is a message for the user.
 pub fn examine(texts: &[Text]) -> Result<Examination, Message> {

@@ -30,7 +30,7 @@ impl Release {
     }
 
     /// Parses the log message `Redis version=7.0.15, bits=64, ...`.
-    pub(crate) fn of_banner(message: &str) -> Option<Release> {
+    pub fn of_banner(message: &str) -> Option<Release> {
         let valkey = message.strip_prefix("Valkey version=");
         let (version, _) = valkey.or(message.strip_prefix("Redis version="))?.split_once(',')?;
         Some(Release { is_valkey: valkey.is_some(), version: version.to_owned() })

@@ -1,5 +1,4 @@
-//! The live figures, for `figure_worker.js`. This module has the simulator and the stage,
-//! but not the lab's user interface, the doctor or the analyses, so a first visit is much lighter.
+//! The live figures, for `figure_worker.js`.
 
 use hashslot_base::SimDuration;
 use hashslot_figure::{FigureError, FigurePlayer, Width};
