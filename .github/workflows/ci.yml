@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { name: test, command: make test, minutes: 35 }
+          - { name: test, command: make test && make test PARTS=long, minutes: 35 }
           - { name: e2e, command: make test PARTS=e2e, minutes: 45 }
           - { name: lint, command: make lint, minutes: 25 }
           - { name: real-nodes, command: .ci/real-nodes, minutes: 35 }

@@ -1,4 +1,5 @@
-//! One test for each golden script. It plays the script once and hands the run to each check.
+//! The tests of each golden script: `scripts/FILE` checks its output, its digest and its sentences,
+//! and `scripts/FILE::is_repeatable` plays it again in several ways.
 //!
 //! A script must print the output in its file. The crate `hashslot_digest` describes the format.
 
@@ -26,9 +27,12 @@ static SCRIPTS: LazyLock<Vec<Golden>> = LazyLock::new(|| {
 });
 
 pub fn trials() -> Vec<Trial> {
-    let of_script = |golden: &'static Golden| trial(golden.name(), || golden.test());
+    let of_script = |golden: &'static Golden| {
+        let repeated = trial(format!("{}::is_repeatable", golden.name()), || golden.repeat());
+        [trial(golden.name(), || golden.test()), repeated]
+    };
     let of_outside = |seed| trial(format!("outside/seed_{seed}"), move || test_outside(seed));
-    let trials = SCRIPTS.iter().map(of_script).chain(OUTSIDE_SEEDS.map(of_outside));
+    let trials = SCRIPTS.iter().flat_map(of_script).chain(OUTSIDE_SEEDS.map(of_outside));
     let of_all = [
         trial("every_template_is_used", || english::assert_all_used(&usages())),
         trial("no_argument_bypasses_the_locale", || english::assert_no_verbatim_prose(&usages())),
@@ -53,7 +57,10 @@ impl Golden {
         }
         digests::assert_listed(&self.name(), played.player.session());
         self.usage.get_or_init(|| english::checked_usage(&played.player));
-        determinism::assert_repeatable(played.player.session(), &self.file.name);
+    }
+
+    fn repeat(&self) {
+        determinism::assert_repeatable(self.parse().play().player.session(), &self.file.name);
     }
 
     fn parse(&self) -> Script {

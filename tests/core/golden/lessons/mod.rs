@@ -7,12 +7,13 @@ mod lab;
 mod other_servers;
 
 use std::fs;
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use hashslot_core::lab::{BuiltinLesson, Player};
 use hashslot_core::lesson::{Colour, Finding, Lesson, render_all};
 use hashslot_core_tests::test_lab::TestLab;
-use hashslot_core_tests::{root, seeds};
+use hashslot_core_tests::{files, root, seeds};
 use hashslot_lesson::checks::Effort;
 use libtest_mimic::Trial;
 
@@ -21,8 +22,9 @@ use crate::{digests, english, trial};
 /// The suffix of a test's name, and the test.
 pub type Check = (&'static str, fn(&LessonFile));
 
-const CHECKS: [Check; 5] = [
+const CHECKS: [Check; 6] = [
     ("", plays_as_written),
+    ("::withstands_the_attack", withstands_the_attack),
     ("::holds_under_other_seeds", holds_under_other_seeds),
     ("::has_no_cheaper_solution", has_no_cheaper_solution),
     ("::differs_on_the_newest_servers_as_listed", other_servers::differs_as_listed),
@@ -66,14 +68,13 @@ pub struct LessonFile {
 impl LessonFile {
     /// The files of a folder in `docs/lessons`, sorted by name.
     pub fn all_in(folder: &str) -> Vec<LessonFile> {
-        let entries = fs::read_dir(root().join("docs/lessons").join(folder)).unwrap();
-        let read = |entry: fs::DirEntry| LessonFile {
-            name: entry.file_name().into_string().unwrap(),
-            source: fs::read_to_string(entry.path()).unwrap(),
+        let mut paths = files::entries(root().join("docs/lessons").join(folder));
+        paths.retain(|path| path.extension().is_some_and(|extension| extension == "md"));
+        let read = |path: &PathBuf| LessonFile {
+            name: files::name_of(path),
+            source: fs::read_to_string(path).unwrap(),
         };
-        let mut files: Vec<LessonFile> = entries.map(|entry| read(entry.unwrap())).collect();
-        files.sort_by(|one, other| one.name.cmp(&other.name));
-        files
+        paths.iter().map(read).collect()
     }
 
     pub fn parse(&self) -> Lesson {
@@ -103,7 +104,13 @@ pub fn assert_clean(player: &Player, run: &str) {
     assert_clean_with(player, run, Some(effort));
 }
 
-fn assert_clean_with(player: &Player, run: &str, effort: Option<Effort>) {
+/// The attack is a test of its own, because it takes much longer than the run.
+pub fn withstands_the_attack(file: &LessonFile) {
+    assert_clean(&Player::test(file.parse().into()), "under attack");
+}
+
+/// Like [`assert_clean`]; without an effort, the exercises are not attacked.
+pub fn assert_clean_with(player: &Player, run: &str, effort: Option<Effort>) {
     assert_no_findings(player.lesson(), player.findings(), run);
     let warnings = player.warnings_with(effort);
     assert!(warnings.is_empty(), "{run}:\n{}", render_all(&warnings, Colour::Plain));
@@ -118,7 +125,7 @@ pub fn assert_no_findings(lesson: &Lesson, findings: &[Finding], run: &str) {
 fn plays_as_written(file: &LessonFile) {
     let player = Player::test(file.parse().into());
     form::assert_lesson(player.lesson());
-    assert_clean(&player, "with its own seed");
+    assert_clean_with(&player, "with its own seed", None);
     english::assert_spans_fit_the_run(player.session());
     digests::assert_listed(&format!("lessons/{}", file.name), player.session());
 }

@@ -13,11 +13,12 @@ use hashslot_core::lesson::{Colour, Lesson, render_all};
 use hashslot_core_tests::seeds;
 use libtest_mimic::Trial;
 
-use crate::lessons::{Check, LessonFile, assert_clean, trials_of};
+use crate::lessons::{Check, LessonFile, assert_clean_with, trials_of, withstands_the_attack};
 use crate::trial;
 
-const CHECKS: [Check; 4] = [
+const CHECKS: [Check; 5] = [
     ("", plays_as_written),
+    ("::withstands_the_attack", withstands_the_attack),
     ("::tells_each_wrong_way_its_cause", causes::are_as_listed),
     ("::tells_random_players_a_confirmed_cause", loss_cards::of_random_players_are_confirmed),
     ("::is_not_mastered_by_the_first_last_or_every_choice", players::fixed_habits_miss_a_star),
@@ -44,7 +45,7 @@ pub fn trials() -> Vec<Trial> {
 /// A thorough run adds 20 other seeds.
 fn plays_as_written(file: &LessonFile) {
     let level = file.parse();
-    assert_clean(&Player::test(level.clone().into()), "with its own seed");
+    assert_clean_with(&Player::test(level.clone().into()), "with its own seed", None);
     for offset in 1..=seeds::count_by_tier(0, 20) {
         let seed = level.front.cluster.seed + offset;
         let player = Player::test_with_seed(&level, seed);
