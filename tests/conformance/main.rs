@@ -10,6 +10,7 @@ mod clients;
 mod cluster_manager;
 mod live;
 mod manual;
+mod other_browsers;
 mod redis;
 mod replay;
 mod sandbox;

@@ -1,0 +1,74 @@
+//! One student's journey in Firefox and in WebKit, with real pointer and keyboard input.
+
+use hashslot_tests::browser::{CliServer, Command, Firefox, Remote, WebKit};
+use serde_json::json;
+
+#[test]
+fn a_student_gets_along_in_firefox() {
+    let Some(mut firefox) = Firefox::start() else { return };
+    play_journey(&mut firefox);
+}
+
+#[test]
+fn a_student_gets_along_in_webkit() {
+    let Some(mut webkit) = WebKit::start() else { return };
+    play_journey(&mut webkit);
+}
+
+fn play_journey(browser: &mut dyn Remote) {
+    let server = CliServer::start();
+    browser.send(Command::SetWindowRect, json!({ "width": 1366, "height": 1000 }));
+
+    break_the_front_page_cluster(browser, &server);
+    drag_slots_in_level_1(browser);
+    run_a_step_of_a_lesson(browser, &server);
+    let link = store_a_key_in_the_sandbox(browser, &server);
+
+    browser.goto(&format!("{}?link#{link}", server.url));
+    browser.wait_for_text(".terminal", "SET fruit pear");
+
+    // The scripts of a translated page wait for their texts.
+    browser.goto(&format!("{}lessons.zh-Hans.html", server.url));
+    browser.wait_for("!!document.querySelector('.front-hero [data-live]')");
+    let button = browser.evaluate("return document.querySelector('.live-pause').textContent;");
+    assert!(!button.as_str().unwrap().is_ascii(), "{button}");
+}
+
+fn break_the_front_page_cluster(browser: &mut dyn Remote, server: &CliServer) {
+    browser.goto(&server.url);
+    browser.click(".front-hero [data-live] .live-wide [data-port='7001']");
+    browser.wait_for_text(".front-hero .live-sentence", "A replica has taken over");
+    assert_eq!(browser.evaluate("return document.querySelector('#old-browser');"), json!(null));
+}
+
+fn drag_slots_in_level_1(browser: &mut dyn Remote) {
+    const AT_REST: &str = "main.level[data-playing=false]";
+    browser.click("#start");
+    browser.click(&format!("{AT_REST} #primary"));
+    browser.click(&format!("{AT_REST} [data-gesture='add master']"));
+
+    let from = browser.center_of(&format!("body:has({AT_REST}) .slot-drag .selected"));
+    let to = browser.center_of("#stage .node[data-port='7001']");
+    browser.drag(&[from, (from.0, from.1 + 40.0), to]);
+    browser.wait_for_text("#says", "The slots have moved");
+    assert_eq!(browser.evaluate("return String(getSelection());"), "", "a drag selects no text");
+}
+
+fn run_a_step_of_a_lesson(browser: &mut dyn Remote, server: &CliServer) {
+    browser.goto(&format!("{}?lesson#lesson=redirects", server.url));
+    browser.click("#primary");
+    browser.wait_for_text(".transcript .output", "OK");
+}
+
+/// Returns the link to the sandbox, which the history entry has after each action.
+fn store_a_key_in_the_sandbox(browser: &mut dyn Remote, server: &CliServer) -> String {
+    browser.goto(&format!("{}?sandbox#sandbox", server.url));
+    browser.wait_for("history.state");
+    browser.click(".terminal input");
+    browser.enter("SET fruit pear");
+    browser.wait_for_text(".terminal", "OK");
+
+    let before = browser.evaluate("return history.state;");
+    let link = browser.wait_for(&format!("history.state !== {before} && history.state"));
+    link.as_str().unwrap().to_owned()
+}
