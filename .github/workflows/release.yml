@@ -71,7 +71,7 @@ jobs:
         with:
           target: ${{ matrix.target }}
           manylinux: ${{ matrix.manylinux || 'auto' }}
-          args: --release --locked --manifest-path cli/Cargo.toml --out dist
+          args: --profile dist --locked --manifest-path cli/Cargo.toml --out dist
       - uses: actions/upload-artifact@v7
         with:
           name: wheel-${{ matrix.os }}-${{ matrix.target }}
