@@ -1,5 +1,5 @@
-// The worker that simulates and draws one live figure. Its first message has the compiled module and
-// the figure's definition. It answers each later one with the result of that message's last call.
+// The worker that simulates and draws one live figure. Its first message has the compiled module
+// and the figure's definition. It answers each later one with the result of its last call.
 import { instantiate } from "./instantiate.js";
 
 let started;

@@ -167,7 +167,7 @@ async function showPictures() {
   });
 }
 
-// Safari erases the storage of a site that has not been used for seven days, unless it is persistent.
+// Safari erases the storage of a site after seven days without a visit, unless it is persistent.
 async function warnOfErasure() {
   if (!navigator.vendor?.startsWith("Apple") || read("last") === null) return;
   if (await navigator.storage?.persist?.()) return;

@@ -118,12 +118,15 @@ async function storeWithinQuota() {
 }
 
 /** @param {Error} error */
-const report = (error) => console.info("Nothing is kept for when there is no network.", error.message);
+function report(error) {
+  console.info("Nothing is kept for when there is no network.", error.message);
+}
 
 function storeLater() {
-  clearTimeout(timer);
   // The lock keeps two tabs from storing at once.
-  timer = setTimeout(() => navigator.locks.request(CACHE, storeWithinQuota).catch(report), DELAY_MS);
+  const storeAlone = () => navigator.locks.request(CACHE, storeWithinQuota).catch(report);
+  clearTimeout(timer);
+  timer = setTimeout(storeAlone, DELAY_MS);
 }
 
 /**

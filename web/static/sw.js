@@ -1,6 +1,6 @@
 // The service worker for offline use. It serves the files that offline.js has stored, and stores
-// nothing itself, so it is the same in every build. A URL with a hash or a checksum cannot be stale,
-// and is served cache-first. All others are network-first, so a new version shows at once.
+// nothing itself, so it is the same in every build. A URL with a hash or a checksum cannot be
+// stale, and is served cache-first. All others are network-first, so an update shows at once.
 
 // The cache name of the first version of this service worker, which cached every response.
 const FIRST = "hashslot";

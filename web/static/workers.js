@@ -1,5 +1,5 @@
-// Starts the lab's workers for the wasm module (`web/src/browser/workers.rs`). The first object that
-// a worker gets is its compiled module, which is therefore downloaded and compiled only once.
+// Starts the lab's workers for the wasm module (`web/src/browser/workers.rs`). Each gets its module
+// from the page, so a module is downloaded and compiled only once.
 import { LANGUAGE, t } from "./language.js";
 import { loadModule } from "./modules.js";
 

@@ -14,8 +14,11 @@ const note = element("div", { id: "building", className: "loading-note", lang: "
 const hasRoom = () => !document.querySelector("#app") || document.querySelector("#app .boot");
 
 let status;
+/** Resolves `changed`, which is renewed after each poll. */
 let announce;
 let changed = new Promise((resolve) => (announce = resolve));
+/** The number of callers that wait for a file which the reader has asked for. */
+let waiting = 0;
 
 function showProgress({ step, progress: { done, total }, seconds }) {
   if (step === "done" || !(hasRoom() || waiting > 0)) return note.remove();
@@ -47,9 +50,6 @@ async function poll() {
   changed = new Promise((resolve) => (announce = resolve));
   if (status?.step !== "done") setTimeout(poll, POLL_INTERVAL_MS);
 }
-
-/** The number of callers that wait for a file which the reader has asked for. */
-let waiting = 0;
 
 /** @param {() => unknown} isReady */
 async function until(isReady) {

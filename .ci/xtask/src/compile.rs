@@ -23,7 +23,7 @@ pub type OnProgress<'a> = &'a dyn Fn(Progress);
 /// The lines of `--message-format=json`.
 #[derive(Deserialize)]
 #[serde(tag = "reason", rename_all = "kebab-case")]
-enum Message {
+enum Line {
     CompilerArtifact {
         target: Target,
         fresh: bool,
@@ -56,18 +56,18 @@ pub fn run(command: &mut Command, packages: &[&str], on_progress: OnProgress) ->
     let mut child = command.spawn().context("cannot start cargo")?;
     let output = BufReader::new(child.stdout.take().expect("its output is piped"));
     for line in output.lines() {
-        match serde_json::from_str(&line?).unwrap_or(Message::Other) {
-            Message::CompilerArtifact { target, fresh } => {
+        match serde_json::from_str(&line?).unwrap_or(Line::Other) {
+            Line::CompilerArtifact { target, fresh } => {
                 let is_own = pending.remove(&target.name.replace('_', "-"));
                 done += usize::from(is_own && !fresh);
                 on_progress(Progress { done, total: done + pending.len() });
             }
-            Message::CompilerMessage { message } if message.level == "error" => match first_error {
+            Line::CompilerMessage { message } if message.level == "error" => match first_error {
                 None => first_error = Some(message.rendered),
                 Some(_) => eprint!("{}", message.rendered),
             },
-            Message::CompilerMessage { message } => eprint!("{}", message.rendered),
-            Message::Other => {}
+            Line::CompilerMessage { message } => eprint!("{}", message.rendered),
+            Line::Other => {}
         }
     }
 
@@ -124,9 +124,8 @@ mod tests {
 
     #[test]
     fn the_students_module_does_not_wait_for_the_doctor() {
-        let (lab, tools) =
-            (own_crates(&["hashslot-web"]), own_crates(&["hashslot-web-task-worker"]));
-        let (lab, tools) = (lab.unwrap(), tools.unwrap());
+        let lab = own_crates(&["hashslot-web"]).unwrap();
+        let tools = own_crates(&["hashslot-web-task-worker"]).unwrap();
         assert!(lab.contains("hashslot-sim") && !lab.contains("hashslot-doctor"), "{lab:?}");
         assert!(tools.contains("hashslot-doctor") && !tools.contains("yew"), "{tools:?}");
     }

@@ -95,13 +95,7 @@ pub fn run(options: &Options) -> Result<()> {
     let routes = routes.with_state(shared.clone());
     let server = thread::spawn(move || server::serve(listener, routes));
 
-    let (watched, options, address) = (shared.clone(), options.clone(), url.clone());
-    thread::spawn(move || {
-        while watched.status().step < Step::Pages && watched.begun.elapsed() < HEAD_START {
-            thread::sleep(HEAD_START / 20);
-        }
-        server::announce(&address, &options);
-    });
+    announce_soon(shared.clone(), url.clone(), options.clone());
 
     if let Err(error) = build(&shared, &sources, &url) {
         shared.status().failure = Some(format!("{error:#}"));
@@ -109,6 +103,16 @@ pub fn run(options: &Options) -> Result<()> {
         return Err(error);
     }
     server.join().expect("the server does not panic")
+}
+
+/// Opens the browser when the lab is built, or else after [`HEAD_START`].
+fn announce_soon(shared: Shared, url: String, options: Options) {
+    thread::spawn(move || {
+        while shared.status().step < Step::Pages && shared.begun.elapsed() < HEAD_START {
+            thread::sleep(HEAD_START / 20);
+        }
+        server::announce(&url, &options);
+    });
 }
 
 fn build(shared: &Shared, sources: &Sources, url: &str) -> Result<()> {

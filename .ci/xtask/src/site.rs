@@ -203,8 +203,8 @@ fn link(text: &str, name: &str, url: &str) -> String {
 /// comment, `import("./x.js").Type`, is no reference, and nor is a name that `pathOf` translates.
 fn references<'a>(text: &'a str, name: &'a str) -> impl Iterator<Item = usize> + 'a {
     text.match_indices(name).map(|(at, _)| at).filter(move |&at| {
-        let (before, after) = (text[..at].trim_end_matches(['.', '/']), &text[at + name.len()..]);
-        let is_quoted = before.ends_with('"') && after.starts_with('"');
+        let before = text[..at].trim_end_matches(['.', '/']);
+        let is_quoted = before.ends_with('"') && text[at + name.len()..].starts_with('"');
         is_quoted && !before.ends_with("{import(\"") && !before.ends_with("pathOf(\"")
     })
 }

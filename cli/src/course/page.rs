@@ -74,7 +74,8 @@ impl Writer<'_> {
         };
         let offline =
             t!(self, "The server does not answer. This is the copy that your browser kept.");
-        let (build, assets) = (manifest.build(), assets(manifest, course.is_built_in));
+        let build = manifest.build();
+        let assets = assets(manifest, course.is_built_in);
         let (tag, tools) = (translation.language().tag, self.tools());
         format!(
             r#"<!doctype html>
