@@ -35,7 +35,15 @@ fn main() -> ExitCode {
     let names: Vec<String> = trials.iter().map(|trial| trial.name().to_owned()).collect();
     trials.push(trial("no_script_or_lesson_is_missing", move || digests::assert_all_exist(&names)));
 
-    let mut arguments = Arguments::from_args();
+    // The harness takes one filter, but the other test programs take several.
+    let mut args = Vec::from_iter(env::args());
+    let count = args[1..].iter().take_while(|arg| !arg.starts_with('-')).count();
+    if count > 1 {
+        let filters = Vec::from_iter(args.drain(1..=count));
+        trials.retain(|trial| filters.iter().any(|filter| trial.name().contains(filter)));
+    }
+
+    let mut arguments = Arguments::from_iter(args);
     // Cargo does not pass `--quiet` to a custom harness.
     arguments.format.get_or_insert(FormatSetting::Terse);
     let conclusion = libtest_mimic::run(&arguments, trials);
