@@ -33,7 +33,6 @@ fn main() -> anyhow::Result<()> {
         .input_path(&args.input)
         .out_name(&args.out_name)
         .typescript(!args.no_typescript)
-        // The browser does not need function names.
-        .remove_name_section(true)
+        // The names stay: `.ci/bind` sorts the functions by them, and then removes them.
         .generate(&args.out_dir)
 }
