@@ -32,8 +32,8 @@ use standalone::Standalone;
 #[doc(hidden)]
 pub use cluster::Times;
 pub use cluster::{
-    CorruptNodesConf, Exchanged, GossipPick, Linked, NodesConf, Open, Opinion, PeerIdx, PeerView,
-    Role, Round, sample_gossip_entries, sample_ping_target,
+    CorruptNodesConf, Exchanged, FailureEvidence, GossipPick, Linked, NodesConf, Open, Opinion,
+    PeerIdx, PeerView, Role, Round, sample_gossip_entries, sample_ping_target,
 };
 pub use cluster::{MigrationPhase, MigrationStatus, migration_statuses};
 pub use io::activity::{Activity, Change, Completion};
@@ -53,7 +53,7 @@ pub use io::notice::{
     AuthFailure, BacklogMiss, HandshakeError, Identity, LoadedFrom, NotContinued, Notice,
     ReplconfOption,
 };
-pub use io::repl_message::{ReplId, ReplMessage};
+pub use io::repl_message::{ReplEntry, ReplId, ReplMessage};
 pub use io::{CausedEffect, Effect, Effects, Input, Packet, Service};
 pub use promotion::{RejectedCommand, Rejection, promotion_candidates, rejected_commands};
 pub use sentinel::{Ineligibility, MonitoredMaster, PromotionCandidate};

@@ -10,8 +10,8 @@ use hashslot_store::Keyspace;
 use crate::cluster::Cluster;
 use crate::server::Replication;
 use crate::{
-    Config, ElectionImpossible, FailureScope, Gauges, Health, Kind, LoadedDataset, MonitoredMaster,
-    Node, NodesConf, Open, PeerView, Role, sentinel_view,
+    Config, ElectionImpossible, FailureEvidence, FailureScope, Gauges, Health, Kind, LoadedDataset,
+    MonitoredMaster, Node, NodesConf, Open, PeerView, Role, sentinel_view,
 };
 
 impl Node {
@@ -134,6 +134,11 @@ impl Node {
             return self.sentinel_views().into_iter().find(|view| view.id == id);
         }
         self.cluster.as_ref()?.peer_view(id, self.replication().offset())
+    }
+
+    /// This node's evidence against the node `id`; `None` if it is unknown, or outside a cluster.
+    pub fn failure_evidence(&self, id: NodeId) -> Option<FailureEvidence> {
+        self.cluster.as_ref()?.failure_evidence(id, &self.server)
     }
 
     /// Whether cluster mode is disabled, as on a standalone server or a Sentinel.

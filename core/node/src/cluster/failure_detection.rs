@@ -84,16 +84,18 @@ impl Cluster {
     /// Drops the expired failure reports about a node and counts the rest
     /// (`clusterNodeFailureReportsCount`).
     pub(super) fn failure_reports_count(&mut self, index: PeerIdx, server: &Server) -> u64 {
-        let validity_ms = server.config().node_timeout_ms * server.profile().report_validity_factor;
-        let now_ms = server.now_ms();
-        let ends_with_role = server.profile().failover.reports_end_with_role;
         let mut reports = std::mem::take(&mut self.peers.reports);
-        reports.retain(index, |by, at_ms| {
-            now_ms.saturating_sub(at_ms) <= validity_ms
-                && (!ends_with_role || self.can_report_failures(by, server))
-        });
+        reports.retain(index, |by, at_ms| self.is_report_valid(by, at_ms, server));
         self.peers.reports = reports;
         self.peers.reports.count(index)
+    }
+
+    /// Whether a failure report that `by` made at `at_ms` still counts (rule 2).
+    pub(super) fn is_report_valid(&self, by: PeerIdx, at_ms: u64, server: &Server) -> bool {
+        let validity_ms = server.config().node_timeout_ms * server.profile().report_validity_factor;
+        let ends_with_role = server.profile().failover.reports_end_with_role;
+        server.now_ms().saturating_sub(at_ms) <= validity_ms
+            && (!ends_with_role || self.can_report_failures(by, server))
     }
 
     /// Counts the masters that report a node as failing, including this node if it is one.

@@ -58,7 +58,7 @@ pub use gossip::{GossipPick, sample_gossip_entries};
 pub use migration_status::{MigrationPhase, MigrationStatus, migration_statuses};
 pub use nodes_conf::{CorruptNodesConf, InitialState, NodesConf};
 pub use peers::{Open, PeerIdx};
-pub use view::{Linked, Opinion, PeerView, Role};
+pub use view::{FailureEvidence, Linked, Opinion, PeerView, Role};
 
 use atomic_slot_migration::Jobs;
 use before_sleep::Todo;

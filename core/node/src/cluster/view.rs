@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::peers::{MYSELF, PeerIdx};
 use super::{Cluster, Open};
 use crate::io::bus_message::{Health, Kind};
+use crate::server::Server;
 
 /// The failure status of a node in another node's view.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +50,17 @@ pub struct PeerView<'a> {
     pub ping_sent_ms: u64,
     /// Whether the observer has an outbound link to the known node.
     pub linked: Linked,
+}
+
+/// The evidence that one node has towards flagging a peer FAIL.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FailureEvidence {
+    /// The masters whose failure reports are still valid.
+    pub reporters: Vec<NodeId>,
+    /// Whether the node's own PFAIL counts, as that of a master does.
+    pub is_voter: bool,
+    /// The number of masters with slots (`cluster_size`). FAIL takes more than half of them.
+    pub masters: u64,
 }
 
 /// The role of a node.
@@ -145,6 +157,17 @@ impl Cluster {
     /// offset.
     pub fn peer_view(&self, id: NodeId, offset: u64) -> Option<PeerView<'_>> {
         self.peers.find(id).map(|index| self.peer_view_at(index, offset))
+    }
+
+    /// This node's evidence against the node `id`; `None` if it is unknown.
+    pub fn failure_evidence(&self, id: NodeId, server: &Server) -> Option<FailureEvidence> {
+        let reports = self.peers.reports.about(self.peers.find(id)?).iter();
+        let valid = reports.filter(|&&(by, at_ms)| self.is_report_valid(by, at_ms, server));
+        Some(FailureEvidence {
+            reporters: valid.map(|&(by, _)| self.peers[by].id).collect(),
+            is_voter: self.can_report_failures(MYSELF, server),
+            masters: self.state.size,
+        })
     }
 
     fn peer_view_at(&self, index: PeerIdx, offset: u64) -> PeerView<'_> {

@@ -24,6 +24,7 @@ pub struct Credentials {
 /// One command of the replication stream.
 #[derive(Clone, Debug)]
 pub struct ReplEntry {
+    /// The command and its arguments.
     pub args: Arc<[Bytes]>,
     /// The replication offset after this command.
     pub end: u64,

@@ -25,6 +25,11 @@ impl FailureReports {
         self.about.get(&about).map_or(0, |reports| reports.len() as u64)
     }
 
+    /// The reporters and report times about a node, including expired ones not yet removed.
+    pub fn about(&self, about: PeerIdx) -> &[(PeerIdx, u64)] {
+        self.about.get(&about).map_or(&[], Vec::as_slice)
+    }
+
     /// Adds or refreshes the report by `by` about a node. Returns whether it is new.
     pub fn add(&mut self, about: PeerIdx, by: PeerIdx, now_ms: u64) -> bool {
         let reports = self.about.entry(about).or_default();

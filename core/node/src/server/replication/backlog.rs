@@ -118,6 +118,25 @@ impl Backlog {
         }
         Some(bytes.freeze())
     }
+
+    /// Returns the whole commands after `offset`, which may lie inside a command or before the
+    /// backlog's start.
+    pub(in crate::server) fn commands_after(&self, offset: u64) -> Vec<ReplEntry> {
+        /// Bounds the work on values that look like RESP.
+        const ATTEMPTS_MAX: usize = 8;
+
+        let offset = offset.max(self.start);
+        let bytes = self.after(offset).unwrap_or_default();
+
+        // The backlog has no index. A true boundary is one from which decoding reaches the end.
+        let may_begin = |&at: &usize| bytes[at] == b'*' && (at == 0 || bytes[at - 1] == b'\n');
+        let candidates = (0..bytes.len()).filter(may_begin).take(ATTEMPTS_MAX);
+        let mut attempts =
+            candidates.map(|at| decode_entries(bytes.slice(at..), offset + at as u64));
+        let is_whole =
+            |entries: &Vec<ReplEntry>| entries.last().is_some_and(|it| it.end == self.end);
+        attempts.find(is_whole).unwrap_or_default()
+    }
 }
 
 /// Decodes the commands in `bytes`, the part of the stream after `offset`. Returns nothing if it
@@ -217,6 +236,14 @@ mod tests {
         assert_eq!(found[1].args, set(0, 7).args);
         let within = decode_entries(backlog.after(offset + 1).unwrap(), offset + 1);
         assert!(within.is_empty());
+    }
+
+    #[test]
+    fn the_commands_after_any_offset_are_the_whole_ones() {
+        let backlog = filled(&[10, 300, 7], 1 << 20);
+        let count = |offset| backlog.commands_after(offset).len();
+        let first_end = set(0, 10).end;
+        assert_eq!([0, 1, first_end, first_end + 1, backlog.end].map(count), [3, 2, 2, 1, 0]);
     }
 
     #[test]

@@ -45,7 +45,7 @@ pub(super) use replconf::{COMMANDS, ReplConf};
 use replica_link::Replica;
 
 use crate::io::notice::ReplicaState;
-use crate::io::repl_message::ReplId;
+use crate::io::repl_message::{ReplEntry, ReplId};
 use master_link::MasterLink;
 
 /// The replication state of a node, as master and as replica.
@@ -159,6 +159,21 @@ impl Replication {
             Some(link) if !link.resumable() => 0,
             Some(_) | None => self.offset,
         }
+    }
+
+    /// Returns the ID of the history that this one continues, and the last offset that they share.
+    pub fn fork(&self) -> Option<(ReplId, u64)> {
+        self.previous.map(|(id, first_own)| (id, first_own.saturating_sub(1)))
+    }
+
+    /// Returns the oldest offset from which a partial resync is possible; `None` without a backlog.
+    pub fn backlog_start(&self) -> Option<u64> {
+        self.backlog.as_ref().map(|backlog| backlog.start)
+    }
+
+    /// Returns the whole commands that the backlog holds after `offset`.
+    pub fn commands_after(&self, offset: u64) -> Vec<ReplEntry> {
+        self.backlog.as_ref().map_or_else(Vec::new, |backlog| backlog.commands_after(offset))
     }
 
     /// The number of replicas that get the replication stream.
