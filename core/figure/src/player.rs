@@ -176,6 +176,7 @@ impl FigurePlayer {
 
         let picture = MeshPicture {
             mesh: &mesh,
+            scene: None,
             size: width.size(450.0, 470.0),
             is_in_lab: false,
             is_message_chosen: self.opened.is_some(),

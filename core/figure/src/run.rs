@@ -7,7 +7,7 @@ use hashslot_sim::session::Budget;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session};
 use hashslot_view::scene::{Scene, scene};
-use hashslot_view::{Milestones, Stage};
+use hashslot_view::{Milestone, Milestones, Stage};
 
 use crate::script::lesson_source;
 use crate::{FigureError, Script};
@@ -99,8 +99,19 @@ impl Run {
         let stage = hashslot_view::stage(session.world());
         let follow = &self.script.lesson.front.staging.follow;
         let run = (session.world(), session.trace());
-        let scene = scene(run, &self.index, &stage, session.position(), follow);
+        let scene = scene(run, &self.index, &stage, self.shown_events(), follow);
         (stage, scene)
+    }
+
+    /// The number of events up to the one to show. A wait that ends at a FAIL or a promotion shows
+    /// that, and not its consequences at the same instant.
+    fn shown_events(&self) -> usize {
+        let session = self.session();
+        let is_awaited = |&&(position, milestone): &&(usize, Milestone)| {
+            matches!(milestone, Milestone::Fail | Milestone::Won)
+                && session.trace().get(position).is_some_and(|event| event.at == session.now())
+        };
+        self.index.all().iter().find(is_awaited).map_or(session.position(), |(at, _)| at + 1)
     }
 
     /// The first note that is true at the present, with its numbers filled in.

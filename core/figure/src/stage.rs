@@ -1,6 +1,6 @@
 //! Draws a run as the stage of a level, with its large cards and plain words.
 
-use hashslot_base::{Layer, Slot, slot_of_key};
+use hashslot_base::{Layer, Layers, Slot, slot_of_key};
 use hashslot_message::{Locale, message};
 use hashslot_sim::World;
 use hashslot_stage::geometry::Size;
@@ -28,7 +28,9 @@ pub fn frame(
     locale: &dyn Locale,
 ) -> Frame {
     let lesson = &run.script.lesson;
-    let layers = lesson.layers();
+    // If the reader can stop a node, the arrows of FAIL and of the vote show what follows.
+    let layers: Layers =
+        lesson.layers().iter().chain(figure.has_tools.then_some(Layer::Messages)).collect();
     let (mut stage, mut scene) = run.views();
     simplify(&mut stage, &mut scene, width);
 
@@ -44,12 +46,21 @@ pub fn frame(
         key_slots: &key_slots,
     };
 
+    let head = match layers.has(Layer::Shop) {
+        true => 150.0,
+        false if layers.has(Layer::Clients) => 70.0,
+        false => 0.0,
+    };
     let size = match lesson.front.cluster.replicas {
-        _ if figure.has_tools => width.size(570.0, 400.0),
+        _ if figure.has_tools => width.size(610.0, 400.0),
+        _ if layers.has(Layer::Replication) && stage.nodes.len() == 2 => width.size(430.0, 340.0),
+        _ if layers.has(Layer::Replication) => width.size(400.0 + head, 310.0 + head),
+        1.. if layers.has(Layer::Opinions) => width.size(410.0 + head, 350.0 + head),
         0 => width.size(420.0, 360.0),
         _ => width.size(440.0, 400.0),
     };
-    let needs = LessonNeeds { is_level: true, ..LessonNeeds::of(lesson) };
+    let needs =
+        LessonNeeds { is_level: true, has_failover: figure.has_tools, ..LessonNeeds::of(lesson) };
     let plan = LayoutPlan::of(&snapshot, &lesson.front.cluster, needs, layers);
     let mut layout = plan.layout(Size { height: size.height + CAPTION_HEIGHT, ..size });
     layout.caption = None;

@@ -5,6 +5,7 @@ use hashslot_view::scene::{self, KeyFocus, Location, Party};
 use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 
 use crate::Sources;
+use crate::draw::{messages, phases, stream};
 use crate::observed::{Contact, ObservedNode};
 use crate::rows::{LinkState, RenderedRow, clients};
 
@@ -14,6 +15,12 @@ const LISTED_MAX: usize = 12;
 /// Returns the screen reader text for the diagram, except its cards, which have their own.
 pub fn of_stage(sources: &Sources) -> String {
     let (stage, scene) = (sources.stage, sources.scene);
+    if let Some(caption) =
+        sources.cover.filter(|_| sources.has_curtain()).and_then(|it| it.caption(None))
+    {
+        return sources.render(&caption);
+    }
+
     let count = stage.nodes.len();
     let mut sentences = vec![match stage.seen_by.map(Arg::Node) {
         Some(viewer) => plural!(
@@ -29,7 +36,9 @@ pub fn of_stage(sources: &Sources) -> String {
     }];
     sentences.extend(sources.visible_ring().iter().take(LISTED_MAX).map(owner));
     sentences.extend(scene.focus.iter().map(key));
-    sentences.extend(sources.messages.iter().map(|sent| arrow(sources, sent)));
+    sentences.extend(messages::drawn(sources).iter().map(|sent| arrow(sources, sent)));
+    sentences.extend(stream::sentences(sources));
+    sentences.extend(phases::sentences(sources));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(machine));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(published_port));
     let cuts = stage.faults.iter().filter(|fault| fault.is_cut && stage.seen_by.is_none());

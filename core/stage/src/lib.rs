@@ -18,6 +18,8 @@
 //! | the rows of a card, and their words | `rows/`, one file for each layer |
 //! | elements, classes and the words of other labels | `draw/` |
 //! | the shop's card, chart and lanes | `draw/shop/` |
+//! | the rows that a moment marks | `rows/changes.rs` |
+//! | a failover's phases, and the replication stream | `draw/phases.rs`, `draw/stream.rs` |
 //! | the mesh, which replaces the columns | `mesh/` |
 //! | the chart of a live figure | `comparison.rs` |
 //! | the picture of a real cluster | `observed/`, `rows/observed.rs` |

@@ -1,9 +1,9 @@
 //! The input data from which the cluster diagram is drawn.
 
-use hashslot_base::{Layers, Slot};
+use hashslot_base::{Layer, Layers, Slot};
 use hashslot_lesson::format::{LookTarget, Staging};
 use hashslot_message::{Locale, Message};
-use hashslot_view::scene::{self, Scene};
+use hashslot_view::scene::{self, Change, Moment, Scene, Stream};
 use hashslot_view::{NodeOnStage, ProcessStatus, SlotArc, Stage};
 
 use crate::observed::{ObservedCluster, ObservedNode};
@@ -186,6 +186,32 @@ impl<'a> Sources<'a> {
     /// Returns what the current prediction question hides, if that includes keys of node `port`.
     pub(crate) fn cover_of(&self, port: u16) -> Option<&Cover> {
         self.cover.filter(|cover| cover.ports.contains(&port))
+    }
+
+    /// Whether the picture has only the words that the levels teach: no flags, epochs or offsets.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.level.is_some() && !self.layers.has(Layer::Opinions)
+    }
+
+    /// The moment that the caption tells; `None` in a plain picture, which has its own captions.
+    pub(crate) fn moment(&self) -> Option<&'a Moment> {
+        let is_covered = |moment| self.cover.is_some_and(|cover| cover.conceals(moment));
+        self.scene.moment.as_ref().filter(|&moment| !self.is_plain() && !is_covered(moment))
+    }
+
+    /// The changes of the moment at node `port`.
+    pub(crate) fn changes_at(&self, port: u16) -> impl Iterator<Item = &'a Change> + use<'a> {
+        self.moment().into_iter().flat_map(move |moment| moment.changes_at(port))
+    }
+
+    /// The replication stream, if the layout has a strip for it.
+    pub(crate) fn stream(&self) -> Option<&'a Stream> {
+        self.scene.stream.as_ref().filter(|_| self.layout.stream.is_some())
+    }
+
+    /// Whether a prediction covers the whole picture.
+    pub(crate) fn has_curtain(&self) -> bool {
+        self.cover.is_some_and(|cover| cover.curtain.is_some())
     }
 
     /// Whether to highlight node `port`: the lesson points at it, or its view is being displayed.

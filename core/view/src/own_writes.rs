@@ -138,19 +138,43 @@ pub(super) fn lost_writes(
 ) -> Vec<LostWrite> {
     let sent = sent_writes(world, trace, positions);
     let newest = newest(&sent);
-    let lost = |(index, write): (usize, &SentWrite)| {
-        let ReplyState::Received { reply, .. } = &write.reply_state else { return None };
-        let bytes = expected_value(write, reply)??;
+    let mut lost = Vec::new();
+    for (index, write) in sent.iter().enumerate().skip(sent.len().saturating_sub(OWN_MAX)) {
+        let values = written_strings(write);
+        if values.is_empty() {
+            continue;
+        }
         let is_newest = newest.get(&write.key) == Some(&index);
-        let WriteStatus::Lost { by, .. } = write_status(world, stage, &sent[index..], is_newest)
+        let WriteStatus::Lost { by, owner, .. } =
+            write_status(world, stage, &sent[index..], is_newest)
         else {
-            return None;
+            continue;
         };
+
         let last_by = newest.get(&write.key).and_then(|&last| acknowledged(&sent[last]));
-        let (key, is_rewritten) = (write.key.clone(), !is_newest && last_by == Some(by));
-        Some(LostWrite { position: write.position, key, by, bytes, is_rewritten })
-    };
-    sent.iter().enumerate().skip(sent.len().saturating_sub(OWN_MAX)).filter_map(lost).collect()
+        let is_rewritten = !is_newest && last_by == Some(by);
+        let owner = owner.and_then(Port::new).and_then(|port| world.node(port));
+        let is_partial = values.len() > 1;
+        for (key, bytes) in values {
+            // Some keys of an MSET may have been migrated before the others were lost.
+            let is_kept = owner.is_some_and(|node| value(node.keyspace(), &key) == Some(&bytes));
+            if !(is_partial && is_kept) {
+                lost.push(LostWrite { position: write.position, key, by, bytes, is_rewritten });
+            }
+        }
+    }
+    lost
+}
+
+/// Returns the strings that `write` has stored, with their keys.
+fn written_strings(write: &SentWrite) -> Vec<(Bytes, Bytes)> {
+    let ReplyState::Received { reply, .. } = &write.reply_state else { return Vec::new() };
+    if is_named(write, "mset") || is_named(write, "msetnx") {
+        let pairs = write.args[1..].chunks_exact(2);
+        return pairs.map(|pair| (pair[0].clone(), pair[1].clone())).collect();
+    }
+    let stored = expected_value(write, reply).flatten();
+    Vec::from_iter(stored.map(|bytes| (write.key.clone(), bytes)))
 }
 
 /// Maps each key to the index of its newest acknowledged write. A flush drops the entries of the

@@ -4,10 +4,9 @@
 //! such as the first PFAIL, the FAIL quorum, the election or a lost write. Each occurs once per
 //! fault, so a failover has six to eight.
 
-use std::mem::Discriminant;
-
+use hashslot_base::Layers;
 use hashslot_message::{Message, message};
-use hashslot_node::{Fact, Reassignment, Signal, Work};
+use hashslot_node::{Fact, Reassignment, Signal};
 use hashslot_sim::checker::hazard::Hazard;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::{Event, EventKind, Lifecycle};
@@ -17,15 +16,16 @@ use hashslot_sim::trace::Trace;
 use hashslot_store::Flags;
 use serde::{Deserialize, Serialize};
 
-use crate::manager_story::ManagerStory;
 use crate::scene::Journal;
+use crate::story::Story;
 
 /// The level of detail at which events are displayed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Filter {
     /// Every event that changed state, and every denied request, such as a refused vote.
     News,
-    /// Like `News`, but a fact that many nodes report is shown only for the first node.
+    /// The moments that explain a run. Like events at several nodes are one, and repeats are left
+    /// out.
     Story,
     /// Only milestones, such as the first PFAIL or a won election.
     Moments,
@@ -220,9 +220,6 @@ pub fn is_notable(event: &Event) -> bool {
     }
 }
 
-/// The key for deduplicating facts: `(Fact variant, Sentinel event type, Work variant)`.
-type FactKind = (Discriminant<Fact>, Option<Signal>, Option<Discriminant<Work>>);
-
 /// An incremental index of a trace's milestones, and of the events at the `Story` detail level.
 #[derive(Clone, Debug, Default)]
 pub struct Milestones {
@@ -232,12 +229,9 @@ pub struct Milestones {
     /// The milestones seen since the last fault, for deduplication. The string is
     /// `Hazard::category` for an anomaly such as a lost write, and otherwise empty.
     seen: Vec<(Milestone, &'static str)>,
-    story: Vec<usize>,
-    /// The fact kinds seen since the last fault.
-    seen_facts: Vec<FactKind>,
+    story: Story,
     /// The positions of the steps that send a command.
     commands: Vec<usize>,
-    manager: ManagerStory,
     journal: Journal,
     /// The trace position up to which events are indexed.
     read: usize,
@@ -250,18 +244,18 @@ impl Milestones {
         let forgotten = self.found.partition_point(|&(at, _)| at < start);
         self.found.drain(..forgotten);
         self.trimmed += forgotten;
-        self.story.drain(..self.story.partition_point(|&at| at < start));
+        self.story.trim(start);
         self.commands.drain(..self.commands.partition_point(|&at| at < start));
         self.journal.trim(start);
         for position in self.read.max(trace.start())..trace.len() {
             if let Some(event) = trace.get(position) {
-                self.index_event(position, event);
+                self.index_event(trace, position, event);
             }
         }
         self.read = trace.len();
     }
 
-    fn index_event(&mut self, position: usize, event: &Event) {
+    fn index_event(&mut self, trace: &Trace, position: usize, event: &Event) {
         self.journal.add(position, event);
         if let EventKind::Step(step) = &event.kind
             && matches!(**step, Step::Command { .. } | Step::RedisCli(_))
@@ -271,7 +265,7 @@ impl Milestones {
         let moment = Milestone::of(event);
         if moment == Some(Milestone::Step) {
             self.seen.clear();
-            self.seen_facts.clear();
+            self.story.begin_anew();
         }
         let way = if let EventKind::Hazard(hazard) = &event.kind { hazard.category() } else { "" };
         let moment = moment.filter(|&moment| !self.seen.contains(&(moment, way)));
@@ -279,35 +273,7 @@ impl Milestones {
             self.seen.push((moment, way));
             self.found.push((position, moment));
         }
-        if self.manager.admits(event)
-            && is_notable(event)
-            && (self.is_new(event) || moment.is_some())
-        {
-            self.story.push(position);
-        }
-    }
-
-    /// Whether `event` is the first fact of its kind since the last fault. Steps, client events,
-    /// votes, and the start and the failure of a slow resync always count as new.
-    fn is_new(&mut self, event: &Event) -> bool {
-        let EventKind::Fact(fact) = &event.kind else { return true };
-        let signal = fact.alert().map(|alert| alert.signal);
-        let work = fact.work().map(std::mem::discriminant);
-        let kind = (std::mem::discriminant(&**fact), signal, work);
-        let is_seen = self.seen_facts.contains(&kind);
-        if !is_seen {
-            self.seen_facts.push(kind);
-        }
-        !is_seen
-            || signal == Some(Signal::Vote)
-            || matches!(
-                fact.work(),
-                Some(Work::TransferStarted { .. } | Work::ReplicaOverflowed { .. })
-            )
-            || matches!(
-                **fact,
-                Fact::VoteGranted { .. } | Fact::VoteReceived { .. } | Fact::Reassigned { .. }
-            )
+        self.story.add(trace, position, event, moment.is_some_and(Milestone::is_stop));
     }
 
     /// The milestones with their trace positions, oldest first; at most one per kind per fault.
@@ -329,6 +295,10 @@ impl Milestones {
         &self.journal
     }
 
+    pub(super) fn story(&self) -> &Story {
+        &self.story
+    }
+
     /// Whether the event at `position` is a milestone.
     pub fn is_moment(&self, position: usize) -> bool {
         self.found.binary_search_by_key(&position, |&(at, _)| at).is_ok()
@@ -336,7 +306,12 @@ impl Milestones {
 
     /// Whether the event at `position` is shown at the `Story` detail level, which omits repeats.
     pub fn is_story(&self, position: usize) -> bool {
-        self.story.binary_search(&position).is_ok()
+        self.is_story_for(position, Layers::default())
+    }
+
+    /// Like [`Milestones::is_story`], but also for the details that these layers are about.
+    pub fn is_story_for(&self, position: usize, layers: Layers) -> bool {
+        self.story.at(position).is_some_and(|stop| stop.is_for(layers))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use hashslot_message::Message;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -24,7 +25,7 @@ use crate::screens::level::{Finale, LevelColumn};
 use crate::screens::sandbox::{FormSheet, SandboxColumn};
 use crate::screens::served::ServedColumn;
 use crate::widgets::dock::Dock;
-use crate::widgets::stage::StagePanel;
+use crate::widgets::stage::{StagePanel, cover};
 use crate::widgets::status_line::StatusLine;
 use crate::widgets::timeline::Timeline;
 
@@ -101,7 +102,7 @@ impl Layout<'_> {
                 <StatusLine shown={model.shown.clone()} aliases={self.aliases.clone()}
                     note={model.note.clone()} trouble={status_error(model)}
                     is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion}
-                    has_prompt_line={model.has_prompt_line()} />
+                    has_prompt_line={model.has_prompt_line()} covered={cover_caption(model)} />
                 if !model.is_level() {
                     <Timeline shown={model.shown.clone()} motion={model.motion}
                         far_end={model.connection} has_runs={has_runs(model)} />
@@ -232,4 +233,10 @@ fn status_error(model: &Model) -> Option<AttrValue> {
         Some(UiError::Rejected(hint)) => model.lesson.as_ref().map(|_| hint.clone()),
         Some(UiError::InvalidLesson(_)) | None => None,
     }
+}
+
+/// The caption that an open prediction puts in place of the moment's.
+fn cover_caption(model: &Model) -> Option<Message> {
+    let shown = model.shown.as_deref()?;
+    cover(model.lesson.as_ref()?, shown, model.question())?.caption(shown.scene.moment.as_ref())
 }

@@ -84,7 +84,10 @@ fn dwell_ms(shown: &ViewState) -> u32 {
             return LEVEL_EVENT_MS;
         }
     }
+    let moment = shown.scene.moment.as_ref();
     match kind {
+        _ if moment.is_some_and(|moment| moment.age > SimDuration::ZERO) => TICK_MS,
+        _ if moment.is_some_and(|moment| moment.is_decision) => DECISION_MS,
         Some(MessageKind::Vote | MessageKind::Redirect | MessageKind::Error) => DECISION_MS,
         _ if shown.marks.iter().any(|mark| Some(mark.position) == position) => DECISION_MS,
         Some(MessageKind::Command) => COMMAND_MS,

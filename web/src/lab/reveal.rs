@@ -8,6 +8,7 @@ use std::sync::Arc;
 use hashslot_lesson::format::Block;
 use hashslot_message::sentence;
 use hashslot_view::EventCategory;
+use hashslot_view::scene::Moment;
 
 use super::progress::has_progress;
 use super::{Lesson, LessonState, Pause, RunnerRequest, StepRecord, ViewState};
@@ -109,10 +110,14 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
     if shown.level.is_none() {
         shown.scene.focus.clear();
     }
+    shown.scene.circle = None;
+    shown.scene.moment = None;
     if has_progress(lesson, &shown.lesson) {
         if let Some(entry) = &mut shown.now {
             entry.sentence = sentence!("set_up", "Everything is set up.");
             entry.category = EventCategory::Other;
+            let caption = entry.sentence.message().clone();
+            shown.scene.moment = Some(Moment { caption, ..Moment::default() });
         }
     } else {
         (shown.now, shown.since_fault) = (None, None);

@@ -51,9 +51,10 @@ impl Workspace {
         let session = self.player.session();
         let trace = session.trace();
         let moments = &self.milestones[session.current()];
+        let layers = self.player.lesson().layers();
         let is_shown = |position: usize, event: &hashslot_sim::event::Event| match filter {
             Filter::News => view::is_notable(event),
-            Filter::Story => moments.is_story(position),
+            Filter::Story => moments.is_story_for(position, layers),
             Filter::Moments => moments.is_moment(position),
         };
         let found = match (direction, self.cursor.position) {

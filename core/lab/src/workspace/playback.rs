@@ -3,15 +3,19 @@
 //! The run is computed at once, and the display catches up event by event. It stops at the
 //! *horizon* if going further would give away the open prediction.
 
+use hashslot_base::{Layer, SimDuration, Time};
 use hashslot_lesson::format::Block;
 use hashslot_lesson::{Horizon, Observation, Refusal, RunnerRequest};
+use hashslot_node::Fact;
 use hashslot_sim::event::{Event, EventKind};
-use hashslot_sim::step::Step;
 use hashslot_view as view;
 
 use crate::Workspace;
 use crate::request::{LessonRequest, PlayRequest};
 use crate::view_state::ViewCursor;
+
+/// The number of frames in which playback shows a node timeout running out.
+const TIMEOUT_FRAMES: u64 = 20;
 
 impl Workspace {
     /// Runs the remaining steps of the `lab` block with index `block`, if it is the current block.
@@ -66,21 +70,42 @@ impl Workspace {
         Ok(())
     }
 
-    /// Shows the next event that passes `Filter::Story` (state changes and denials, deduplicated)
-    /// and does not reveal the open prediction's answer. Without such an event, calls `catch_up`.
+    /// Shows the next stop of the story that does not reveal the open prediction's answer, or a
+    /// frame of the wait before it. Without such a stop, calls `catch_up`.
     pub(crate) fn advance(&mut self) {
         self.index_milestones();
         let session = self.player.session();
         let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
+        let layers = self.player.lesson().layers();
         let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
-        let is_beat = |&at: &usize| {
-            let is_echo = || trace.get(at).is_some_and(is_echo);
-            moments.is_story(at) && !is_echo()
+
+        let Some(next) = (self.until()..end).find(|&at| moments.is_story_for(at, layers)) else {
+            return self.catch_up();
         };
-        match (self.until()..end).find(is_beat) {
-            Some(position) => self.show_event(position),
-            None => self.catch_up(),
+        let event = trace.get(next).filter(|_| layers.has(Layer::Opinions));
+        match event.and_then(|event| self.frame_before(event)) {
+            Some(at) => self.move_cursor(ViewCursor { at, ..self.cursor }),
+            None => self.show_event(next),
         }
+    }
+
+    /// Returns the time of the next frame on the way to `next`, if a timer runs out there.
+    ///
+    /// Most of a failover is this wait, so playback lets it be seen, and does not jump over it.
+    fn frame_before(&self, next: &Event) -> Option<Time> {
+        let EventKind::Fact(fact) = &next.kind else { return None };
+        let Fact::PfailSet { silent_ms, .. } = **fact else { return None };
+        let silence = SimDuration::from_millis(silent_ms);
+
+        // The timers of the other nodes run out soon after the first, and need no frames.
+        let shown = self.player.session().trace().get(self.cursor.position?)?;
+        if 2 * next.at.since(shown.at).micros() < silence.micros() {
+            return None;
+        }
+
+        let began = Time::from_micros(next.at.micros().saturating_sub(silence.micros()));
+        let stride = SimDuration::from_micros(silence.micros() / TIMEOUT_FRAMES + 1);
+        Some(self.cursor.at.max(began) + stride).filter(|&at| at < next.at)
     }
 
     /// Moves the cursor to the end of the run, or to the horizon: the point beyond which the
@@ -106,9 +131,4 @@ impl Workspace {
         let trace = self.player.session().trace();
         (trace.start()..before).rev().find(|&at| trace.get(at).is_some_and(view::is_notable))
     }
-}
-
-/// Whether `event` is a command step, which the client's request event immediately duplicates.
-fn is_echo(event: &Event) -> bool {
-    matches!(&event.kind, EventKind::Step(step) if matches!(**step, Step::Command { .. }))
 }

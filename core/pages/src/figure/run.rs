@@ -104,9 +104,14 @@ impl<'a> Run<'a> {
     /// Draws the stage after the last step that has been played.
     pub fn draw(&mut self, size: Size, locale: &dyn Locale) -> Option<Drawing> {
         if let Some(mesh) = self.mesh() {
-            let span = SimDuration::ZERO;
-            let picture =
-                MeshPicture { mesh: &mesh, size, is_in_lab: false, is_message_chosen: false, span };
+            let picture = MeshPicture {
+                mesh: &mesh,
+                scene: None,
+                size,
+                is_in_lab: false,
+                is_message_chosen: false,
+                span: SimDuration::ZERO,
+            };
             let drawing = picture.draw(locale, &EstimatedWidths);
             let text = vec![drawing.description.clone()];
             return Some(Drawing { svg: drawing.into_svg(), placement: None, text });

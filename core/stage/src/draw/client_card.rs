@@ -1,7 +1,7 @@
 //! Selects, positions and draws the cards that represent clients.
 
 use hashslot_message::message;
-use hashslot_view::scene::{ClientCard, ClientRole};
+use hashslot_view::scene::{ClientCard, ClientRole, Party};
 
 use super::shapes::{group, rect, text, translate};
 use super::{client_overflow, network, row};
@@ -29,6 +29,8 @@ pub struct Client {
     /// The card's `aria-label`, which includes the rows that do not fit.
     pub description: String,
     is_map_stale: bool,
+    /// Whether the caption is about this client.
+    is_acting: bool,
     title: String,
     /// The header text after the title, in a long and a short wording.
     note: [String; 2],
@@ -119,6 +121,9 @@ impl Client {
             cut_from: client.cut_from.clone(),
             description: description::of_client(sources, &title, &note[0], &all),
             is_map_stale: client.is_map_stale,
+            is_acting: sources
+                .moment()
+                .is_some_and(|moment| moment.actors.contains(&Party::Client(client.name.clone()))),
             title,
             note,
             rows,
@@ -137,7 +142,8 @@ impl Client {
         let x = padding + measure.width(Font::Bold, &title, size + 2.0) + size / 2.0;
         let wordings = [&self.note[0], &self.note[1], ""];
         let note = measure.choose(Font::Sans, &wordings, size, width - padding - x);
-        group(&["client", if self.is_map_stale { "outdated" } else { "" }])
+        let acting = if self.is_acting { "acting" } else { "" };
+        group(&["client", if self.is_map_stale { "outdated" } else { "" }, acting])
             .keyed(self.id.clone())
             .with(Attribute::Transform, translate(self.area))
             .with(Attribute::Role, "img")

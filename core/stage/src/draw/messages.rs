@@ -1,21 +1,22 @@
 //! Draws messages as labelled arrows.
 
 use hashslot_base::{Layer, Layers};
-use hashslot_message::message;
+use hashslot_message::{message, plural};
 use hashslot_view::scene::{Message, MessageKind, Party, Scene};
 
 use super::client_card::Client;
 use super::shapes::{cross, decorative, group, path, pill};
-use crate::geometry::{Rect, Route};
+use crate::geometry::{Point, Rect, Route};
 use crate::layout::labels::{Labels, Pill};
 use crate::layout::routes;
 use crate::markup::{Attribute, Element, Markup};
-use crate::{Layout, Sources};
+use crate::{Font, Layout, Sources};
 
 /// The radius of the cross that marks a failed connection from outside the container network.
 const CROSS_RADIUS: f64 = 11.0;
 
-/// The messages of `scene` that belong to the active `layers`.
+/// The messages of `scene` that belong to the active `layers`. A picture that tells the moment also
+/// draws those that its caption names.
 pub fn visible_messages(scene: &Scene, layers: Layers) -> Vec<Message> {
     // Without client cards, commands for visible keys come from the shop's card.
     let has_sender = layers.has(Layer::Clients)
@@ -58,17 +59,35 @@ pub struct Routed<'a> {
     message: &'a Message,
     /// The arrow's label; `None` if another arrow of the same broadcast carries the label.
     label: Option<String>,
+    /// The place of a request or reply among the hops of its command.
+    number: Option<u32>,
     pub route: Route,
-    /// Whether it is drawn as still on its way: dashed, and without a label.
+    /// Whether it is a hop before the last request and reply, which is drawn faintly.
+    is_earlier: bool,
+    /// Whether it is drawn as still on its way: dashed and, in a level, without a label.
     is_pending: bool,
 }
 
-/// Computes each message's arrow path and label. A narrow stage shows only the last two messages.
+/// The messages to draw: the visible ones, or else those that the moment names.
+pub fn drawn<'a>(sources: &Sources<'a>) -> &'a [Message] {
+    let all = &sources.scene.messages;
+    match (all.iter().any(|message| message.is_named), sources.moment()) {
+        (true, Some(_)) => all,
+        // A cover hides the moment, and its arrows with it.
+        (true, None) if sources.cover.is_some() => &[],
+        _ => sources.messages,
+    }
+}
+
+/// Computes each message's arrow path and label. A narrow stage shows only the last two requests
+/// and replies.
 pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) -> Vec<Routed<'a>> {
-    let messages = sources.messages;
+    let messages = drawn(sources);
     let is_exchange =
         messages.len() > 1 && messages.iter().any(|message| message.kind == MessageKind::Command);
-    let routed = messages.iter().zip(1_u32..).filter_map(|(message, number)| {
+    let routed = messages.iter().zip(1_u32..).filter_map(|(message, place)| {
+        let number = place + message.hops_left_out;
+
         // `MOVED 866 127.0.0.1:7000` becomes `MOVED 866 :7000` where room is short.
         let is_crowded = layout.is_narrow() || messages.len() > 2;
         let mut label = sources.render(&message.label);
@@ -94,46 +113,131 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
             }
             (_, from, to) => route(layout, clients, from, to)?,
         };
-        let is_pending = message.is_uncounted && sources.level.is_some();
-        Some(Routed { message, label: label.filter(|_| !is_pending), route, is_pending })
+        let is_pending = message.is_uncounted;
+        Some(Routed {
+            message,
+            label: label.filter(|_| !(is_pending && sources.is_plain())),
+            number: is_exchange.then_some(number),
+            route,
+            is_pending,
+            is_earlier: is_exchange
+                && place as usize + 2 <= messages.len()
+                && sources.scene.circle.is_none(),
+        })
     });
     let mut routed: Vec<Routed> = routed.collect();
-    if layout.is_narrow() {
+    if layout.is_narrow() && !messages.iter().any(|message| message.is_named) {
+        // Of a circle, the two redirects say most.
+        if sources.scene.circle.is_some() {
+            routed.retain(|arrow| arrow.message.kind == MessageKind::Redirect);
+        }
         routed.drain(..routed.len().saturating_sub(2));
     }
-    // A vote request is broadcast. Label only its longest arrow, whose end is clear of the others.
-    let mut requests: Vec<&mut Routed> =
-        routed.iter_mut().filter(|arrow| arrow.message.kind == MessageKind::VoteRequest).collect();
-    requests.sort_by_key(|arrow| arrow.route.at(0.0).distance(arrow.route.end()) as u32);
-    requests.into_iter().rev().skip(1).for_each(|arrow| arrow.label = None);
+    label_broadcasts_once(&mut routed);
     routed
 }
 
-/// Draws the arrows and their labels. If not all labels fit, the oldest messages are left out.
-pub fn draw(routed: &[Routed], labels: &mut Labels) -> (Markup, Markup) {
-    let attempt = |skipped: usize| {
-        let mut tried = labels.clone();
-        for arrow in &routed[skipped..] {
-            tried.reserve(Rect::around(arrow.route.end(), 8.0, 14.0));
+/// Of the arrows that carry the same words from one node, only the longest keeps its label: its
+/// end is clear of the others.
+fn label_broadcasts_once(routed: &mut [Routed]) {
+    // An arrow between two rows has a lane around it.
+    let length = |arrow: &Routed| {
+        let (start, end) = (arrow.route.at(0.0), arrow.route.end());
+        (start.y != end.y, start.distance(end) as u32)
+    };
+    for index in 0..routed.len() {
+        let arrow = &routed[index];
+        let is_longer_twin = |(at, other): (usize, &Routed)| {
+            (other.message.from == arrow.message.from && other.message.label == arrow.message.label)
+                && (length(other), at) > (length(arrow), index)
+        };
+        if arrow.message.is_named && routed.iter().enumerate().any(is_longer_twin) {
+            routed[index].label = None;
         }
-        let labelled =
-            routed[skipped..].iter().filter_map(|arrow| Some((arrow, arrow.label.as_ref()?)));
-        let pills: Option<Vec<(&Message, Pill)>> = labelled
-            .map(|(arrow, label)| Some((arrow.message, tried.pill(label, &arrow.route)?)))
-            .collect();
-        Some((skipped, pills?, tried))
-    };
-    let Some((skipped, pills, taken)) = (0..routed.len()).find_map(attempt) else {
-        return (decorative(routed.last().map(arrow)), Markup::default());
-    };
-    *labels = taken;
+    }
+}
+
+/// Draws the arrows and their labels, so that no label lies over another arrow if that is possible.
+pub fn draw(routed: &[Routed], labels: &mut Labels) -> (Markup, Markup) {
+    for arrow in routed {
+        labels.reserve(Rect::around(arrow.route.end(), 8.0, 14.0));
+        if arrow.message.is_named {
+            // A label over the start would hide who has sent the message.
+            labels.reserve(Rect::around(arrow.route.at(0.0), 8.0, 14.0));
+        }
+    }
+    let pills = all_labels(routed, labels).unwrap_or_else(|| newest_labels(routed, labels));
     let pills = pills.iter().map(|(message, placed)| {
         keyed_group(message).with(Attribute::DataWhat, &message.text).child(pill(placed))
     });
-    (decorative(routed[skipped..].iter().map(arrow)), decorative(pills))
+    (decorative(routed.iter().map(arrow)), decorative(pills))
 }
 
-fn arrow(Routed { message, route, is_pending, .. }: &Routed) -> Element {
+/// Places every label clear of the other arrows, oldest first, so that a further hop seldom moves
+/// one. `None` if one of them has no such place.
+fn all_labels<'a>(routed: &[Routed<'a>], labels: &mut Labels) -> Option<Vec<(&'a Message, Pill)>> {
+    let mut tried = labels.clone();
+    let mut pills = Vec::new();
+    for arrow in routed {
+        let Some(label) = &arrow.label else { continue };
+        pills.push((arrow.message, tried.clear_pill(label, &arrow.route)?));
+    }
+    *labels = tried;
+    Some(pills)
+}
+
+/// Gives the room to the newest labels. An earlier hop without a clear place keeps its number.
+fn newest_labels<'a>(routed: &[Routed<'a>], labels: &mut Labels) -> Vec<(&'a Message, Pill)> {
+    let mut pills = Vec::new();
+    for arrow in routed.iter().rev() {
+        let Some(label) = &arrow.label else { continue };
+        let pill = labels.clear_pill(label, &arrow.route).or_else(|| match arrow.number {
+            Some(number) if !pills.is_empty() => {
+                labels.clear_pill(&number.to_string(), &arrow.route)
+            }
+            _ => labels.pill(label, &arrow.route),
+        });
+        pills.extend(pill.map(|pill| (arrow.message, pill)));
+    }
+    pills.reverse();
+    pills
+}
+
+/// Names a circle of redirects, beside the card of the client that is caught in it.
+pub fn circle(sources: &Sources, clients: &[Client], labels: &mut Labels) -> Option<Element> {
+    let circle = sources.scene.circle.as_ref()?;
+    let Party::Client(name) = &sources.messages.first()?.from else { return None };
+    let card = clients.iter().find(|client| client.stands_for(name))?.area;
+
+    let round = circle.nodes.iter().chain(circle.nodes.first());
+    let way = round.map(|&port| sources.locale.node(port)).collect::<Vec<_>>().join(" \u{2192} ");
+    let long = plural!(
+        circle.redirects,
+        "a circle: {way}, {count} redirect",
+        "a circle: {way}, {count} redirects",
+        way
+    );
+    let wordings = [long, message!("a circle: {way}", way), message!("a circle")];
+
+    let placed = wordings.iter().find_map(|wording| {
+        let (text, font) = (sources.render(wording), labels.font);
+        let size = (sources.measure.width(Font::Mono, &text, font) + font * 1.5, font + 10.0);
+        let beside = [card.right + 8.0 + size.0 / 2.0, card.left - 8.0 - size.0 / 2.0];
+        let below = (0..=10).map(|step| {
+            Point::new(
+                sources.layout.size.width * f64::from(step) / 10.0,
+                card.bottom + size.1 * 0.7,
+            )
+        });
+        let places =
+            beside.map(|x| Point::new(x, card.top + size.1 * 0.7)).into_iter().chain(below);
+        Some(Pill { area: labels.place_clear(size, places, None)?, text, font })
+    })?;
+    Some(group(&["message", "circle", "tone-bad", "solid"]).decorative().child(pill(&placed)))
+}
+
+fn arrow(Routed { message, route, is_pending, is_earlier, .. }: &Routed) -> Element {
+    let faint = if *is_earlier { "earlier" } else { "" };
     match message.kind {
         MessageKind::Unreachable => keyed_group(message)
             .child(path(&["blocked"], route.path()))
@@ -142,25 +246,30 @@ fn arrow(Routed { message, route, is_pending, .. }: &Routed) -> Element {
             .child(path(&["under-way"], route.path()))
             .child(path(&["tip"], route.head(9.0))),
         _ => keyed_group(message)
-            .child(path(&["line"], route.path()).with(Attribute::PathLength, "1"))
-            .child(path(&["tip"], route.head(9.0))),
+            .child(path(&["line", faint], route.path()).with(Attribute::PathLength, "1"))
+            .child(path(&["tip", faint], route.head(9.0))),
     }
 }
 
 /// Creates an empty SVG group for a message's arrow or label, with a DOM key stable across frames.
 fn keyed_group(message: &Message) -> Element {
     let (position, class) = (message.position, class(message.kind));
-    group(&["message", class]).keyed(match &message.to {
-        Party::Node(port) => format!("{position} {port} {class}"),
-        Party::Client(name) => format!("{position} {name} {class}"),
-    })
+    let [from, to] = [&message.from, &message.to].map(|party| match party {
+        Party::Node(port) => port.to_string(),
+        Party::Client(name) => name.clone(),
+    });
+    let key = format!("{position} {from} {to} {class}");
+    group(&["message", class])
+        .with(Attribute::DataFrom, from)
+        .with(Attribute::DataTo, to)
+        .keyed(key)
 }
 
-fn class(kind: MessageKind) -> &'static str {
+pub fn class(kind: MessageKind) -> &'static str {
     match kind {
         MessageKind::Command => "tone-plain",
         MessageKind::Reply => "tone-text solid",
-        MessageKind::Redirect => "tone-warn solid",
+        MessageKind::Redirect | MessageKind::Report => "tone-warn solid",
         MessageKind::Error | MessageKind::Fail => "tone-bad solid",
         MessageKind::Push | MessageKind::Keys => "tone-accent solid",
         MessageKind::Bus | MessageKind::Replication => "tone-accent",

@@ -14,7 +14,7 @@ use crate::geometry::{Point, Rect};
 use crate::layout::LABELLED_MIN;
 use crate::markup::{Attribute, Element, Markup};
 use crate::observed::{Contact, ObservedNode};
-use crate::rows::{self, RenderedRow};
+use crate::rows::{self, Kind, RenderedRow, Row};
 use crate::units::slot_count;
 use crate::{Font, Metrics, Placement, Sources, TextMeasure, description, hue_class};
 
@@ -51,6 +51,10 @@ pub struct NodeCard {
     /// The peers that flag this node PFAIL or SDOWN, and those that flag it FAIL or ODOWN.
     flagged_by: [Vec<u16>; 2],
     is_marked: bool,
+    /// Whether the caption is about this node.
+    is_acting: bool,
+    /// Whether a prediction hides all but the title.
+    is_covered: bool,
     /// Whether the node is drawn as a tile or a cell, without a header.
     is_tile: bool,
     metrics: Metrics,
@@ -66,9 +70,11 @@ impl NodeCard {
         let (metrics, truth) = (sources.layout.metrics, sources.truth_of(node));
         let all = rows::of_node(sources, node).into_iter().map(|row| row.render(sources.locale));
         let all: Vec<RenderedRow> = all.collect();
-        let room = if is_tile { 0 } else { metrics.rows(spot.area.height()) };
+        // A card grows rather than hide the row that the caption speaks of, or a cover.
+        let least = usize::from(all.iter().any(|row| row.is_changed || row.kind == Kind::Covered));
+        let room = if is_tile { 0 } else { metrics.rows(spot.area.height()).max(least) };
         let mut rows = rows::most_important(&all, room);
-        let unseen = rows::mark_hidden_keys(&all, &mut rows, node.keys);
+        let unseen = rows::mark_hidden_keys(sources, &all, &mut rows, node.keys);
         let height = if is_tile { spot.area.height() } else { metrics.height(rows.len()) };
         let observed = sources.observed_node(node.port);
         let flagged = |flags: [Opinion; 2]| {
@@ -89,7 +95,7 @@ impl NodeCard {
             (note, keys) => note.or(keys.map(|keys| [keys.clone(), keys])),
         };
         let note = note.map(|note| note.map(|text| sources.render(&text)));
-        NodeCard {
+        let card = NodeCard {
             port: node.port,
             area: Rect { bottom: spot.area.top + height, ..spot.area },
             description: description::of_node(sources, node, name.as_deref(), &all),
@@ -107,8 +113,41 @@ impl NodeCard {
                 .map(flagged),
             is_marked: sources.is_marked(node.port)
                 || is_tile && observed.is_some() && sources.chosen == Some(node.port),
+            is_acting: sources.moment().is_some_and(|moment| moment.is_actor(node.port)),
+            is_covered: false,
             is_tile,
             metrics,
+        };
+        if sources.has_curtain() { card.covered(sources) } else { card }
+    }
+
+    /// Leaves only the title of the card.
+    fn covered(self, sources: &Sources) -> NodeCard {
+        let row = Row::covered(message!("its state")).render(sources.locale);
+        let rows = if self.is_tile { Vec::new() } else { vec![row] };
+        let height = if self.is_tile { self.area.height() } else { self.metrics.height(1) };
+        let description =
+            message!("{node} is covered until you answer.", node = Arg::Node(self.port));
+        NodeCard {
+            area: Rect { bottom: self.area.top + height, ..self.area },
+            description: sources.render(&description),
+            subtitle: String::new(),
+            note: Default::default(),
+            rows,
+            hue: None,
+            truth: None,
+            flagged_by: Default::default(),
+            is_covered: true,
+            ..self
+        }
+    }
+
+    fn role_class(&self) -> &'static str {
+        match self.role {
+            _ if self.is_covered => "covered",
+            RoleOnStage::Master => "master",
+            RoleOnStage::Replica { .. } => "replica",
+            RoleOnStage::Sentinel => "sentinel",
         }
     }
 
@@ -143,7 +182,7 @@ impl NodeCard {
             .with(Attribute::DataPort, self.port.to_string())
             .with(Attribute::DataRef, self.port.to_string())
             .with(Attribute::DataTruth, truth_class(self.truth, self.contact))
-            .with(Attribute::DataRole, role_class(self.role))
+            .with(Attribute::DataRole, self.role_class())
             .with(Attribute::DataPfail, pfail)
             .with(Attribute::DataFail, fail)
             .child(rect("ring", ring, self.metrics.padding + 3.0))
@@ -152,9 +191,10 @@ impl NodeCard {
 
     /// An empty group whose origin is the card's top left corner.
     fn positioned(&self, class: &str) -> Element {
-        let (role, truth) = (role_class(self.role), truth_class(self.truth, self.contact));
+        let (role, truth) = (self.role_class(), truth_class(self.truth, self.contact));
         let marked = if self.is_marked { "marked" } else { "" };
-        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked])
+        let acting = if self.is_acting { "acting" } else { "" };
+        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked, acting])
             .with(Attribute::Transform, translate(self.area))
     }
 
@@ -292,14 +332,6 @@ pub(crate) fn role_name(role: RoleOnStage) -> Message {
         RoleOnStage::Master => message!("master"),
         RoleOnStage::Replica { .. } => message!("replica"),
         RoleOnStage::Sentinel => message!("sentinel"),
-    }
-}
-
-fn role_class(role: RoleOnStage) -> &'static str {
-    match role {
-        RoleOnStage::Master => "master",
-        RoleOnStage::Replica { .. } => "replica",
-        RoleOnStage::Sentinel => "sentinel",
     }
 }
 

@@ -1,22 +1,25 @@
 //! Draws one state of the stage as SVG: lanes, bar, links, messages and cards, in paint order.
 
-use hashslot_base::Layer;
+use hashslot_message::message;
 use hashslot_view::NodeOnStage;
-use hashslot_view::scene::{Message, MessageKind, Party};
+use hashslot_view::scene::{Change, Message, MessageKind, Party};
 
 use super::client_card::{self, Client};
-use super::shapes::{decorative, group};
+use super::pen::Pen;
+use super::shapes::{decorative, group, rect};
 use super::shop::{self, Lane, ShopCard};
-use super::{NodeCard, bar, caption, links, messages, moves, network, zones};
-use crate::geometry::{Rect, Route, Size};
+use super::{
+    NodeCard, bar, caption, links, messages, moves, network, phases, silences, stream, zones,
+};
+use crate::geometry::{Point, Rect, Route, Size};
 use crate::layout::labels::Labels;
 use crate::layout::side_by_side;
-use crate::{Density, Layout, Markup, Placement, Sources, description};
+use crate::{Density, Font, Layout, Markup, Placement, Sources, description};
 
 /// The height reserved for the buttons in the stage's top corners.
 const TOOLBAR_HEIGHT: f64 = 40.0;
-/// The vertical space kept for vote arrows between masters and replicas, in card row heights.
-const VOTE_LANE_ROWS: f64 = 3.7;
+/// The vertical space kept for arrows between masters and replicas, in card row heights.
+const LANE_ROWS: f64 = 3.7;
 const DETAILS_MAX: usize = 4;
 
 /// One frame of the cluster diagram: its cards, and the layout adjusted to their actual heights.
@@ -51,7 +54,7 @@ impl Picture {
         let mut layout = sources.layout.clone();
         let is_tile = layout.density != Density::Cards;
         let card = |node: &NodeOnStage| {
-            let spot = with_lane_for_votes(sources, *layout.spots.get(&node.port)?);
+            let spot = with_lane(sources, node.port, *layout.spots.get(&node.port)?);
             Some(NodeCard::of(sources, node, spot, is_tile))
         };
         let mut cards: Vec<NodeCard> = sources.stage.nodes.iter().filter_map(card).collect();
@@ -63,7 +66,8 @@ impl Picture {
         }
         let has_clients = layout.clients.height() > 0.0;
         let clients = if has_clients { client_card::cards(sources) } else { Vec::new() };
-        let (shop, lanes) = (ShopCard::of(sources), shop::lanes(sources));
+        let lanes = if sources.has_curtain() { Vec::new() } else { shop::lanes(sources) };
+        let shop = ShopCard::of(sources);
         Picture { layout, shop, lanes, clients, cards, details: details(sources) }
     }
 
@@ -87,7 +91,10 @@ impl Picture {
     /// Draws the picture. `sources` must be the same as were passed to `Picture::of`.
     pub fn draw(&self, sources: &Sources) -> Drawing {
         let Size { width, height } = self.layout.size;
-        let (content, vertical_extent) = self.content(sources);
+        let (content, vertical_extent) = match sources.has_curtain() {
+            true => self.curtain(sources),
+            false => self.content(sources),
+        };
         Drawing {
             class: if self.layout.density == Density::Cards { "picture" } else { "picture large" },
             view_box: format!("0 0 {width} {height}"),
@@ -97,11 +104,28 @@ impl Picture {
         }
     }
 
+    /// Like `content`, while a prediction covers the picture: only the names of the nodes remain.
+    fn curtain(&self, sources: &Sources) -> (Markup, (f64, f64)) {
+        let layout = &self.layout;
+        let whole = Rect::of(layout.size).grown(-6.0);
+        let top = self.cards.iter().map(|card| card.area.top).fold(whole.bottom, f64::min);
+        let size = if layout.is_narrow() { 14.0 } else { 20.0 };
+        let line = Rect::around(Point::new(whole.x_at(0.5), top * 0.6), whole.width() - 20.0, size);
+
+        let pen = Pen { locale: sources.locale, measure: sources.measure };
+        let words = pen.line(&message!("Covered until you answer"), Font::Bold, line, "middle");
+        let curtain = group(&["curtain"]).decorative().child(rect("box", whole, 12.0)).child(words);
+        let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
+        let content = Markup::List(vec![curtain.into(), group(&["nodes"]).children(nodes).into()]);
+        (content, (whole.top, whole.bottom))
+    }
+
     /// Returns the elements, and their vertical extent.
     fn content(&self, sources: &Sources) -> (Markup, (f64, f64)) {
         let (layout, metrics, measure) = (&self.layout, self.layout.metrics, sources.measure);
         let mut bounds = Rect::of(layout.size).grown(-3.0);
-        bounds.bottom = layout.caption.map_or(bounds.bottom, |caption| caption.top);
+        let below = layout.stream.or(layout.phases).or(layout.caption);
+        bounds.bottom = below.map_or(bounds.bottom, |band| band.top);
         let mut labels = Labels::new(bounds, metrics.font, measure);
         let toolbar = match layout.is_narrow() {
             true => Rect::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
@@ -114,10 +138,13 @@ impl Picture {
 
         let routed = messages::routed(sources, layout, &self.clients);
         let moving = moves::routed(sources, layout);
+        let silences = silences::routed(sources, layout);
         let (network, ports) = network::frame(sources, layout, &mut labels);
         routed.iter().for_each(|message| labels.avoid(&message.route));
         self.lanes.iter().for_each(|lane| labels.avoid(&lane.route));
         moving.iter().for_each(|(_, route)| labels.avoid(route));
+        silences.iter().for_each(|silence| labels.avoid(&silence.route));
+        let packets = stream::packets(sources, layout, &mut labels);
 
         let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
         let pins = bar.map(|_| bar::pins(sources, layout, &mut labels));
@@ -125,6 +152,9 @@ impl Picture {
         let (faults, fault_labels) = links::faults(sources, layout, &self.clients, &mut labels);
         let (moves, move_labels) = moves::draw(sources, &moving, &mut labels);
         let (arrows, arrow_labels) = messages::draw(&routed, &mut labels);
+        let circle = messages::circle(sources, &self.clients, &mut labels);
+        let (silences, silence_labels) = silences::draw(sources, &silences, &mut labels);
+
         let clients = self.clients.iter().map(|client| client.draw(metrics, measure));
         let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
         let details = self.details.iter().map(|card| card.detail(measure));
@@ -133,7 +163,10 @@ impl Picture {
             .network
             .map(|frame| frame.bottom)
             .or(layout.has_zones.then_some(layout.floor + 8.0));
-        let bottom = bottom.max(frame_bottom.unwrap_or_default());
+        let (strip, strip_area) = stream::strip(sources).unzip();
+        let (phases, phases_area) = phases::draw(sources).unzip();
+        let band_bottom = phases_area.or(strip_area).map(|area| area.bottom);
+        let bottom = bottom.max(band_bottom.or(frame_bottom).unwrap_or_default());
         let (caption, caption_bottom) = caption::draw(sources, bottom).unzip();
         let content = Markup::List(vec![
             decorative(self.lanes.iter().map(|lane| lane.draw(sources))),
@@ -142,7 +175,9 @@ impl Picture {
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),
             replication,
+            packets,
             faults,
+            silences,
             moves,
             arrows,
             self.shop.as_ref().map(|shop| shop.draw(sources)).into(),
@@ -154,27 +189,43 @@ impl Picture {
             link_labels,
             fault_labels,
             move_labels,
+            silence_labels,
             arrow_labels,
+            circle.into(),
+            strip.into(),
+            phases.into(),
             caption.into(),
         ]);
         (content, (top, caption_bottom.unwrap_or(bottom)))
     }
 }
 
-/// Reduces the height of a master's card during an election, dropping its least important rows to
-/// make room for the vote arrows.
-fn with_lane_for_votes(sources: &Sources, mut spot: Placement) -> Placement {
+/// Reduces the height of a master's card while messages cross between masters and replicas,
+/// dropping its least important rows to make room for their arrows.
+fn with_lane(sources: &Sources, port: u16, mut spot: Placement) -> Placement {
     let layout = sources.layout;
-    let is_vote =
-        |message: &Message| matches!(message.kind, MessageKind::VoteRequest | MessageKind::Vote);
-    let has_votes = sources.scene.messages.iter().any(is_vote)
-        && (sources.layers.has(Layer::Messages) || sources.layers.has(Layer::Opinions));
+    let row_of = |party: &Party| match party {
+        Party::Node(port) => layout.spots.get(port).map(|spot| spot.row),
+        Party::Client(_) => None,
+    };
+    let crosses = |message: &Message| match message.kind {
+        MessageKind::VoteRequest | MessageKind::Vote => true,
+        _ => message.is_named && row_of(&message.from) != row_of(&message.to),
+    };
+
+    let has_arrows = messages::drawn(sources).iter().any(crosses);
+
+    // A node that counts reports needs its rows more than the arrows need room.
+    let is_count = |change: &Change| {
+        matches!(change, Change::Flag { told_by: None, .. } | Change::Reports { .. })
+    };
+    let rows_min = if sources.changes_at(port).any(is_count) { 4 } else { 2 };
     let is_master = spot.row == 0 && layout.density == Density::Cards && !layout.has_zones;
     let below = layout.spots.values().find(|other| other.row == 1);
-    if let Some(below) = below.filter(|_| has_votes && is_master && !sources.stage.ring.is_empty())
+    if let Some(below) = below.filter(|_| has_arrows && is_master && !sources.stage.ring.is_empty())
     {
-        let least = spot.area.top + layout.metrics.height(2);
-        let wanted = below.area.top - VOTE_LANE_ROWS * layout.metrics.pitch;
+        let least = spot.area.top + layout.metrics.height(rows_min);
+        let wanted = below.area.top - LANE_ROWS * layout.metrics.pitch;
         spot.area.bottom = spot.area.bottom.min(wanted.max(least));
     }
     spot
@@ -200,6 +251,7 @@ fn details(sources: &Sources) -> Vec<NodeCard> {
 
 #[cfg(test)]
 mod tests {
+    use hashslot_base::Layer;
     use hashslot_message::English;
 
     use super::*;
@@ -212,7 +264,7 @@ mod tests {
         let (snapshot, front) = (run.snapshot(), &run.lesson.front);
         let needs = LessonNeeds { has_client_rows: true, ..LessonNeeds::default() };
         let layers = Layer::ALL.into_iter().filter(|&layer| layer != Layer::Shop).collect();
-        let size = Size { width: 1020.0, height: 730.0 };
+        let size = Size { width: 1020.0, height: 800.0 };
         let layout = LayoutPlan::of(&snapshot, &front.cluster, needs, layers).layout(size);
         let sources =
             Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &Monospace);

@@ -1,9 +1,9 @@
 //! Fits the rows of a card into its width, and draws them.
 
-use super::shapes::{circle, cross, group, rect, text};
-use crate::geometry::{Point, Rect};
+use super::shapes::{circle, cross, group, path, rect, text};
+use crate::geometry::{Point, Rect, px};
 use crate::markup::{Attribute, Markup};
-use crate::rows::{Kind, RenderedRow, SlotStrip, Tone};
+use crate::rows::{Kind, RenderedRow, SlotStrip, TableChip, Tone};
 use crate::{Font, Metrics, TextMeasure, hue_class};
 
 /// The minimum width in pixels of a range in a client's slot map, so that one slot is visible.
@@ -31,7 +31,7 @@ fn fonts(row: &RenderedRow) -> (Font, Font) {
     match row.kind {
         Kind::Key(_) => (Font::Mono, Font::Mono),
         Kind::Tag | Kind::Crosses(_) | Kind::Votes(..) => (Font::Bold, Font::Bold),
-        _ if row.tone == Tone::Plain => (Font::Sans, Font::Sans),
+        _ if row.tone == Tone::Plain && !row.is_changed => (Font::Sans, Font::Sans),
         _ => (Font::Sans, Font::Bold),
     }
 }
@@ -48,6 +48,10 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
         [&row.name, short].into_iter().find(|name| name_width(name) + needed <= room)
     {
         return (name.clone(), row.value.clone());
+    }
+    // A count says more than the verdict on it, and a question more than that it is hidden.
+    if matches!(row.kind, Kind::Count | Kind::Covered) {
+        return (measure.choose(name_font, &[&row.name, short], size, room), String::new());
     }
     if short.trim().is_empty() {
         return (String::new(), measure.fit(value_font, &row.value, size, room));
@@ -71,12 +75,16 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
 
 fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasure) -> Markup {
     let size = metrics.font;
-    let more = if row.more_keys > 0 { format!("+{}", row.more_keys) } else { String::new() };
-    let taken = if more.is_empty() { 0.0 } else { measure.width(Font::Sans, &more, size) + 3.0 };
-    let more =
-        text(&more, Font::Sans, size, Point::new(area.right, area.centre().y), "end more-keys");
-    let area = Rect { right: area.right - taken, ..area };
-    let is_boxed = matches!(row.kind, Kind::Tag | Kind::Key(_));
+    let (area, more) = more_keys(row, area, size, measure);
+    let table = match &row.kind {
+        Kind::Table(chips) => table(chips, area, size, measure),
+        _ => None,
+    };
+    if let Some(table) = table {
+        return table;
+    }
+
+    let is_boxed = matches!(row.kind, Kind::Tag | Kind::Key(_) | Kind::Covered);
     let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
     let (radius, pitch) = (size * 0.55, size * 1.25);
     let marks = match row.kind {
@@ -90,7 +98,10 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
     let (name_font, value_font) = fonts(row);
     let mut y = area.centre().y;
     let (class, state, background) = match &row.kind {
-        Kind::Pair | Kind::KeyCount => ("pair", "", Markup::default()),
+        Kind::Pair | Kind::Count | Kind::KeyCount | Kind::Table(_) => {
+            ("pair", "", Markup::default())
+        }
+        Kind::Covered => ("cover", "", rect("box", area, 6.0)),
         Kind::Tag => ("tag", "", rect("box", area, 6.0)),
         Kind::Key(state) => ("key", *state, rect("box", area, 6.0)),
         Kind::Gauge(percent) => {
@@ -120,15 +131,72 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
             ("crosses", "", (0..marks).map(|index| cross(centre(index), radius)).collect())
         }
     };
-    let element = group(&["row", class, state, row.tone.class()])
-        .child(background)
-        .child(text(&name, name_font, size, Point::new(area.left + inner, y), "left"))
-        .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
+    let marker = Rect {
+        left: area.left - metrics.padding + 2.0,
+        right: area.right + metrics.padding - 2.0,
+        ..area
+    };
+    let element = group(&[
+        "row",
+        class,
+        state,
+        row.tone.class(),
+        if row.is_changed { "changed" } else { "" },
+    ])
+    .child(row.is_changed.then(|| rect("marker", marker.grown(0.5), 5.0)))
+    .child(background)
+    .child(text(&name, name_font, size, Point::new(area.left + inner, y), "left"))
+    .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
     let element = match row.kind {
         Kind::Key(_) => element.with(Attribute::DataRef, format!("key {}", row.name)),
         _ => element,
     };
     Markup::List(vec![element.into(), more])
+}
+
+/// Draws the note on further keys, and returns the rest of the row's `area`. Without room for
+/// words, the edges of two more boxes look out from behind the key's.
+fn more_keys(
+    row: &RenderedRow,
+    area: Rect,
+    size: f64,
+    measure: &dyn TextMeasure,
+) -> (Rect, Markup) {
+    if row.more_keys.is_empty() {
+        return (area, Markup::default());
+    }
+    let width = measure.width(Font::Sans, &row.more_keys, size) + 5.0;
+    if width < area.width() / 4.0 {
+        let at = Point::new(area.right, area.centre().y);
+        let note = text(&row.more_keys, Font::Sans, size, at, "end more-keys");
+        return (Rect { right: area.right - width, ..area }, note);
+    }
+
+    let edge = |inset: f64| {
+        format!(
+            "M{} {}V{}",
+            px(area.right - inset),
+            px(area.top + 6.0 - inset),
+            px(area.bottom - 6.0 + inset)
+        )
+    };
+    (Rect { right: area.right - 7.0, ..area }, path(&["stacked"], edge(1.0) + &edge(4.0)).into())
+}
+
+/// Draws a chip for each node; `None` if their names do not fit.
+fn table(chips: &[TableChip], area: Rect, size: f64, measure: &dyn TextMeasure) -> Option<Markup> {
+    let (size, step) = (size.min(11.5), (area.width() + 3.0) / chips.len() as f64);
+    let fits = |chip: &TableChip| measure.width(Font::Sans, &chip.name, size) <= step - 4.0;
+    if !chips.iter().all(fits) {
+        return None;
+    }
+
+    let chip = |(index, chip): (usize, &TableChip)| {
+        let place = Rect::at(area.left + step * index as f64, area.top, step - 3.0, area.height());
+        let name = text(&chip.name, Font::Sans, size, place.centre(), "middle");
+        group(&[chip.state]).child(rect("box", place, 5.0)).child(name)
+    };
+    Some(group(&["row", "table"]).children(chips.iter().enumerate().map(chip)).into())
 }
 
 fn slot_strip(map: &SlotStrip, strip: Rect) -> Markup {

@@ -1,4 +1,5 @@
-//! Divides the height of the stage into bands: shop, clients, lane, bar, nodes and caption.
+//! Divides the height of the stage into bands: shop, clients, lane, bar, nodes, stream, phases
+//! and caption.
 
 use super::plan::LayoutOptions;
 use super::{LayoutPlan, Metrics, NARROW, zones};
@@ -27,7 +28,44 @@ pub(super) struct Bands {
     pub nodes: Rect,
     /// The vertical distance between two cards.
     pub gap: f64,
+    pub stream: Option<Rect>,
+    pub phases: Option<Rect>,
     pub caption: Option<Rect>,
+}
+
+/// The heights of the bands below the nodes, each with its distance from the part above; 0 for one
+/// that is not there.
+struct Footer {
+    stream: f64,
+    phases: f64,
+}
+
+impl Footer {
+    /// The distance above each band.
+    const GAP: f64 = 8.0;
+
+    /// A band is left out if the cards would have too little of the `height` left for their rows.
+    fn of(options: LayoutOptions, is_narrow: bool, height: f64) -> Footer {
+        let (stream, phases) = if is_narrow { (72.0, 42.0) } else { (118.0, 52.0) };
+        let above = match options {
+            LayoutOptions { has_network: true, .. } => 220.0,
+            LayoutOptions { has_shop: true, .. } => 150.0,
+            LayoutOptions { has_clients: true, .. } => 70.0,
+            _ => 0.0,
+        };
+        let cards = match (options.is_level, is_narrow) {
+            _ if options.is_pair => 130.0,
+            (true, true) => 230.0,
+            (true, false) => 290.0,
+            (false, true) => 180.0,
+            (false, false) => 310.0,
+        };
+
+        let least = above + cards;
+        let stream = if options.has_stream && height - stream >= least { stream } else { 0.0 };
+        let has_room = height - stream - phases >= least;
+        Footer { stream, phases: if options.has_phases && has_room { phases } else { 0.0 } }
+    }
 }
 
 /// The inputs from which each distance is chosen.
@@ -45,6 +83,8 @@ impl Bands {
     pub fn of(plan: &LayoutPlan, size: Size, slack: f64) -> Bands {
         let (mut options, is_narrow) = (plan.options, size.width < NARROW);
         let height = size.height - if options.has_survival { SURVIVAL_HEIGHT } else { 0.0 };
+        let footer = Footer::of(options, is_narrow, height);
+        let height = height - footer.stream - footer.phases;
         let is_shop_alone = options.other_clients == 0 && !options.has_network;
         let shop_height_min = if is_shop_alone { SOLE_SHOP_HEIGHT_MIN } else { EXTRAS_HEIGHT_MIN };
         options.has_shop &= options.is_level || height >= shop_height_min;
@@ -77,11 +117,31 @@ impl Bands {
         let bar_height = if options.has_bar { metrics.font + 9.0 } else { 0.0 };
         let bar = band(above + space.lane() + longer, bar_height);
         let caption_height = if is_narrow { 34.0 } else { space.eased(40.0, 48.0) };
-        let caption = (options.is_level && height >= EXTRAS_HEIGHT_MIN)
-            .then(|| band(height - caption_height, caption_height));
-        let bottom = caption.map_or(height - 8.0, |caption| caption.top - 4.0);
+        let whole_height = height + footer.stream + footer.phases;
+        let caption = (options.is_level && whole_height >= EXTRAS_HEIGHT_MIN)
+            .then(|| band(whole_height - caption_height, caption_height));
+        let bottom = if caption.is_some() { height - caption_height - 4.0 } else { height - 8.0 };
         let nodes = space.nodes(Rect { left, right, top: bar.bottom, bottom }, metrics);
-        Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap: space.gap(), caption }
+
+        let below = |top: f64, height: f64| {
+            (height > 0.0).then(|| band(top + Footer::GAP + 3.0, height - Footer::GAP))
+        };
+        let stream = below(bottom, footer.stream);
+        let phases = below(bottom + footer.stream, footer.phases);
+        let gap = space.gap();
+        Bands {
+            metrics,
+            shop,
+            clients,
+            wall,
+            inner_clients,
+            bar,
+            nodes,
+            gap,
+            stream,
+            phases,
+            caption,
+        }
     }
 }
 

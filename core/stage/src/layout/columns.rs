@@ -7,7 +7,7 @@ use crate::Snapshot;
 use crate::observed::{ObservedCluster, ObservedNode};
 
 /// The number of shard colours. Further shards repeat them.
-const HUES: u16 = 6;
+const HUES: u16 = 8;
 /// Up to this many nodes, every node without a shard has a column of its own.
 const UNWRAPPED_MAX: usize = 4;
 
@@ -76,6 +76,7 @@ impl Columns {
         };
         let shards = nodes.chunk_by(|one, other| one.shard == other.shard);
         let mut columns = Columns(shards.map(column).collect());
+        columns.separate_hues();
         if !snapshot.key_slots.is_empty() {
             columns.sort_by_slots(stage);
         }
@@ -100,7 +101,22 @@ impl Columns {
             let hue = (!members[0].owns_none).then_some(members[0].shard % HUES);
             members.iter().map(|member| ColumnEntry { port: member.port, hue }).collect()
         };
-        Columns(nodes.chunk_by(|one, other| one.shard == other.shard).map(column).collect())
+        let shards = nodes.chunk_by(|one, other| one.shard == other.shard);
+        let mut columns = Columns(shards.map(column).collect());
+        columns.separate_hues();
+        columns
+    }
+
+    /// Gives a free colour to each shard whose own an earlier one has, while there are any.
+    fn separate_hues(&mut self) {
+        for index in 0..self.0.len().min(4 * usize::from(HUES)) {
+            let is_used =
+                |columns: &[Vec<ColumnEntry>], hue| columns.iter().any(|it| it[0].hue == Some(hue));
+            let is_taken = self.0[index][0].hue.is_some_and(|hue| is_used(&self.0[..index], hue));
+            if let Some(free) = (0..HUES).find(|&hue| is_taken && !is_used(&self.0, hue)) {
+                self.0[index].iter_mut().for_each(|entry| entry.hue = Some(free));
+            }
+        }
     }
 
     /// Sorts the columns by their master's lowest slot. Columns without slots go before the owner
@@ -155,7 +171,7 @@ fn is_replaced(stage: &Stage, node: &NodeOnStage) -> bool {
 /// The class that gives an element the colour of a shard.
 pub fn hue_class(hue: Option<u16>) -> &'static str {
     const CLASSES: [&str; HUES as usize] =
-        ["shard-0", "shard-1", "shard-2", "shard-3", "shard-4", "shard-5"];
+        ["shard-0", "shard-1", "shard-2", "shard-3", "shard-4", "shard-5", "shard-6", "shard-7"];
     hue.map_or("shard-none", |hue| CLASSES[usize::from(hue % HUES)])
 }
 
@@ -177,6 +193,16 @@ mod tests {
         assert_eq!(expected[1], [(7001, Some(1)), (7004, Some(1))]);
         expected[1].reverse();
         assert_eq!(entries(&["$ kill 7001", "$ run until 7004 is master"]), expected);
+    }
+
+    #[test]
+    fn eight_shards_have_eight_colours_whatever_their_ports() {
+        let ports = [7000, 7001, 7002, 7008, 7009, 7016, 7017, 7024];
+        let entry = |port: u16| vec![ColumnEntry { port, hue: Some((port - 7000) % HUES) }];
+        let mut columns = Columns(ports.map(entry).to_vec());
+        columns.separate_hues();
+        let hues: Vec<_> = columns.entries().filter_map(|entry| entry.hue).collect();
+        assert_eq!(hues, [0, 1, 2, 3, 4, 5, 6, 7]);
     }
 
     #[test]

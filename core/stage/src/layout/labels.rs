@@ -89,13 +89,22 @@ impl<'a> Labels<'a> {
 
     /// Places a rounded label on `route`, or as close as there is room. Long text is truncated.
     pub fn pill(&mut self, text: &str, route: &Route) -> Option<Pill> {
+        self.place_pill(text, route, true)
+    }
+
+    /// Like [`Labels::pill`], but no other arrow may cross the label.
+    pub fn clear_pill(&mut self, text: &str, route: &Route) -> Option<Pill> {
+        self.place_pill(text, route, false)
+    }
+
+    fn place_pill(&mut self, text: &str, route: &Route, may_cross: bool) -> Option<Pill> {
         let (font, height) = (self.font, self.font + 10.0);
         let (whole, route) = (route, route.widest());
         let widest = (self.bounds.width() * 0.8).min((33.0 * font).max(380.0));
         [widest, widest * 0.6].into_iter().find_map(|room| {
             let text = self.measure.fit(Font::Mono, text, font, room - height);
             let width = self.measure.width(Font::Mono, &text, font) + height * 0.8;
-            let shifts = [0.0, -0.3, 0.3, -0.55, 0.55].into_iter();
+            let shifts = [0.0, -0.3, 0.3, -0.46, 0.46, -0.55, 0.55].into_iter();
             let on =
                 shifts.flat_map(|shift| ALONG.map(|part| route.at(part).plus(shift * width, 0.0)));
             let above = (1..14).flat_map(|step| {
@@ -106,7 +115,13 @@ impl<'a> Labels<'a> {
             // of `ALONG`) that no other arrow crosses.
             let clear =
                 self.place_clear((width, height), on.clone().take(3 * ALONG.len()), Some(whole));
-            let area = clear.or_else(|| self.place((width, height), on.chain(above)))?;
+            let area = clear.or_else(|| match may_cross {
+                true => self.place((width, height), on.chain(above)),
+                false => {
+                    let elsewhere = on.skip(3 * ALONG.len()).chain(ALONG.map(|at| whole.at(at)));
+                    self.place_clear((width, height), elsewhere, Some(whole))
+                }
+            })?;
             Some(Pill { text, area, font })
         })
     }

@@ -96,6 +96,10 @@ pub struct Layout {
     pub vacancies: Vec<(String, Rect)>,
     /// The card of the shop, if it is drawn.
     pub shop: Option<Rect>,
+    /// The strip of the replication stream, if there is room for it.
+    pub stream: Option<Rect>,
+    /// The bar of a failover's phases, if there is room for it.
+    pub phases: Option<Rect>,
     /// The lowest place for a level's caption, which nothing else may use.
     pub caption: Option<Rect>,
     /// The horizontal strip reserved for the client cards.
@@ -116,10 +120,14 @@ pub struct Layout {
     pub is_one_band: bool,
     /// Whether the columns are machines and zones, not shards.
     pub has_zones: bool,
+    /// Whether the only master and its replica stand side by side.
+    pub is_pair: bool,
 }
 
 const NARROW: f64 = 620.0;
 const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
+/// The share of the width that lies between a master and its replica, if they stand side by side.
+const PAIR_GUTTER: f64 = 0.42;
 const LEVEL_CARD_WIDTH_MAX: f64 = 400.0;
 const OBSERVED_CARD_WIDTH_MIN: f64 = 105.0;
 const MASTER_ROWS_MAX: usize = 6;
@@ -154,7 +162,7 @@ impl Layout {
     }
 
     fn within(bands: &Bands, plan: &LayoutPlan, size: Size) -> Layout {
-        let Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, caption } =
+        let Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, caption, .. } =
             *bands;
         let mut layout = Layout {
             size,
@@ -168,11 +176,14 @@ impl Layout {
             inner_clients,
             bar,
             detail: Rect::default(),
+            stream: bands.stream,
+            phases: bands.phases,
             caption,
             gutter: 0.0,
             floor: 0.0,
             is_one_band: true,
             has_zones: plan.options.has_zones,
+            is_pair: plan.options.is_pair,
         };
         let is_large = plan.columns.entries().count() > DETAILED_NODES_MAX;
         if is_large || !layout.place_cards(plan, nodes, gap) {
@@ -194,7 +205,8 @@ impl Layout {
         let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
         let depth = columns.depth();
         let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
-        self.gutter = gutter.min(60.0).round();
+        self.gutter =
+            if options.is_pair { room.width() * PAIR_GUTTER } else { gutter.min(60.0) }.round();
         let widest = if options.is_level { LEVEL_CARD_WIDTH_MAX } else { CARD_WIDTHS.1 };
         let width = ((room.width() - self.gutter * (count - 1.0)) / count).min(widest).floor();
         let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;

@@ -1,7 +1,7 @@
 //! Decides which parts of the stage get room, before its size is known.
 
 use hashslot_base::{Layer, Layers};
-use hashslot_lesson::format::{Block, Lesson, Stage as LessonStage};
+use hashslot_lesson::format::{Block, Gesture, Lesson, Stage as LessonStage};
 use hashslot_sim::step::{AddressStep, ClientPlace, Line, Step};
 use hashslot_view::scene::{ClientCard, ClientRole, DETAILED_NODES_MAX, Scene};
 
@@ -24,6 +24,10 @@ pub struct LessonNeeds {
     pub is_level: bool,
     /// Whether the run will have customers or a workload.
     pub has_shop: bool,
+    /// Whether a level lets the learner stop a node, and so shows the phases of a failover.
+    pub has_failover: bool,
+    /// Whether a level lets the learner cut a replication link, and so shows the writes.
+    pub has_stream: bool,
 }
 
 impl LessonNeeds {
@@ -42,7 +46,12 @@ impl LessonNeeds {
                 Step::Address(Publish { .. } | Client { place: ClientPlace::Outside, .. })
             )
         };
+        let offers = |gesture: Gesture| {
+            lesson.tasks().flat_map(|task| &task.tools).any(|tool| tool.gesture == gesture)
+        };
         LessonNeeds {
+            has_failover: offers(Gesture::Stop),
+            has_stream: offers(Gesture::CutLink),
             has_client_rows: lab_steps(lesson).any(makes_client),
             has_outer_network: lab_steps(lesson).any(is_outer),
             has_caches: lesson.source.contains("CLIENT TRACKING"),
@@ -71,6 +80,9 @@ impl StageSetup {
         let named = challenge.and_then(|found| found.layers).or(lesson.front.staging.layers);
         let mut needs = LessonNeeds::of(lesson);
         needs.has_shop |= named.is_some_and(|layers| layers.has(Layer::Shop));
+        // A challenge is about its customers, whose chart has the time.
+        needs.has_failover &= !is_challenge;
+        needs.has_stream &= !is_challenge;
         // A level always shows the arrows of a vote.
         let layers = named.unwrap_or_else(|| lesson.layers()).iter();
         let layers = layers.chain(needs.is_level.then_some(Layer::Messages)).collect();
@@ -111,6 +123,13 @@ pub(super) struct LayoutOptions {
     pub is_level: bool,
     /// Whether the nodes are real. Their names and addresses need wider cards than ports do.
     pub is_observed: bool,
+    /// Whether a band below the nodes has the phases of a failover.
+    pub has_phases: bool,
+    /// Whether a band below the nodes has the replication stream.
+    pub has_stream: bool,
+    /// Whether the only master and its replica stand side by side, with room for the writes on
+    /// their way.
+    pub is_pair: bool,
 }
 
 /// All inputs of a [`Layout`] except the stage's size. A plan seldom changes, so suits a cache key.
@@ -135,14 +154,28 @@ impl LayoutPlan {
             client.report.is_some()
                 || !matches!(client.role, ClientRole::Prompt | ClientRole::Outside)
         };
-        let shards = Columns::of(snapshot, founding);
+        let mut shards = Columns::of(snapshot, founding);
         let zones = layers.has(Layer::Machines).then(|| zones::columns(&shards, scene)).flatten();
         let has_network = (needs.has_outer_network || has_outer_network(scene))
             && layers.has(Layer::Clients)
             && zones.is_none()
             && stage.nodes.len() <= DETAILED_NODES_MAX;
         let has_card = |client: &&ClientCard| !matches!(client.role, ClientRole::Workload { .. });
+
+        let has_bands = stage.nodes.len() <= DETAILED_NODES_MAX && stage.seen_by.is_none();
+        let has_stream =
+            (layers.has(Layer::Replication) || needs.has_stream) && shards.depth() > 1 && has_bands;
+        let is_pair = has_stream && stage.nodes.len() == 2 && zones.is_none() && !has_network;
+        if is_pair {
+            shards = Columns(shards.entries().map(|entry| vec![entry]).collect());
+        }
+
         let options = LayoutOptions {
+            has_phases: (layers.has(Layer::Opinions) || needs.has_failover)
+                && !stage.ring.is_empty()
+                && has_bands,
+            has_stream,
+            is_pair,
             has_shop: layers.has(Layer::Shop) && (needs.has_shop || scene.shop.is_some()),
             other_clients: scene.clients.iter().filter(has_card).count(),
             has_keys: layers.has(Layer::Keys),

@@ -13,15 +13,22 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
     let lean =
         (1.2 * (node.area.x_at(0.5) - client.x_at(0.5)) / layout.size.width).clamp(-0.38, 0.38);
     let apart = if lean.abs() < 0.1 { 0.2 } else { 0.07 };
-    let start = Point::new(client.x_at(0.5 + lean + apart * side), client.bottom + CLEARANCE);
-    let route = Route::from(start);
+    let start = |apart: f64| {
+        let along = (0.5 + lean + apart * side).clamp(0.03, 0.97);
+        Point::new(client.x_at(along), client.bottom + CLEARANCE)
+    };
     if node.row == 0 {
+        let route = Route::from(start(apart));
         let x = node.area.x_at(0.5 + 0.39 * side);
         let above_bar = Point::new(x, layout.bar.top + 4.0);
         return route.descend(above_bar).descend(Point::new(x, node.area.top - CLEARANCE));
     }
+
+    // The way to a lower card runs around the ways to the card above it.
     let (gutter, edge) = beside(layout, node.area, side);
-    let route = route.descend(Point::new(gutter, layout.bar.top + 4.0));
+    let (start, above_bar) = (start(apart + 0.12), Point::new(gutter, layout.bar.top + 4.0));
+    let y = start.lerp(above_bar, 0.5 - 0.4 * side * (gutter - start.x).signum()).y;
+    let route = Route::from(start).curve(Point::new(start.x, y), Point::new(gutter, y), above_bar);
     route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
 }
 
@@ -120,6 +127,23 @@ fn beside(layout: &Layout, area: Rect, side: f64) -> (f64, f64) {
     (edge + side * (layout.gutter / 2.0).clamp(6.0, 22.0), edge + side * CLEARANCE)
 }
 
+/// The straight route between the headers of two cards, at the fraction `height` of a header.
+/// `None` unless the cards are neighbours in one row, with a gutter that an arrow fits into.
+pub fn across(layout: &Layout, from: Placement, to: Placement, height: f64) -> Option<Route> {
+    const LENGTH_MIN: f64 = 20.0;
+
+    let (a, b) = (from.area, to.area);
+    let y = a.top + layout.metrics.header * height;
+    let (start, end) = match a.left < b.left {
+        true => (Point::new(a.right + CLEARANCE, y), Point::new(b.left - 2.0 * CLEARANCE, y)),
+        false => (Point::new(a.left - CLEARANCE, y), Point::new(b.right + 2.0 * CLEARANCE, y)),
+    };
+    let way = Rect::around(start.lerp(end, 0.5), start.distance(end), 1.0);
+    let is_free = layout.spots.values().all(|spot| !spot.area.overlaps(way));
+    (a.top == b.top && is_free && way.width() >= LENGTH_MIN)
+        .then(|| Route::from(start).curve(start.lerp(end, 0.3), start.lerp(end, 0.7), end))
+}
+
 /// The route between two nodes.
 pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
     let (a, b) = (from.area, to.area);
@@ -130,6 +154,10 @@ pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
     if a.top < b.top - 1.0 {
         return down(layout, from, to, toward, -1.0);
     }
+    if let Some(straight) = across(layout, from, to, 0.5 + 0.45 * toward).filter(|_| layout.is_pair)
+    {
+        return straight;
+    }
     let start = Point::new(a.x_at(0.5 + 0.22 * toward), a.top - CLEARANCE);
     let end = Point::new(b.x_at(0.5 - 0.22 * toward), b.top - CLEARANCE);
     let rise = (start.distance(end) / 6.0).clamp(14.0, 34.0);
@@ -137,17 +165,18 @@ pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
 }
 
 /// The route from an upper card to a lower one. `toward` is the horizontal direction, 0 within one
-/// column; there, `side` offsets the route to keep opposite arrows apart.
+/// column. `side` offsets the route to keep opposite arrows apart.
 fn down(layout: &Layout, upper: Placement, lower: Placement, toward: f64, side: f64) -> Route {
     if toward == 0.0 && lower.row > upper.row + 1 {
         return around(layout, upper, lower, 1.0);
     }
     let (out, into) = match toward {
-        0.0 => (-0.3 + 0.08 * side, -0.3 + 0.08 * side),
+        0.0 => (0.32 * side, 0.32 * side),
         _ => {
             // Offset the end on the lower card by the column distance, so arrows do not overlap.
             let columns = (upper.area.left - lower.area.left).abs() / lower.area.width().max(1.0);
-            (0.36 * toward, -(0.2 + 0.07 * columns).min(0.45) * toward)
+            let apart = if side > 0.0 { 0.0 } else { 0.2 * toward };
+            (0.36 * toward - apart, -(0.2 + 0.07 * columns).min(0.45) * toward)
         }
     };
     let start = Point::new(upper.area.x_at(0.5 + out), upper.area.bottom + CLEARANCE);
@@ -165,6 +194,9 @@ fn around(layout: &Layout, upper: Placement, lower: Placement, side: f64) -> Rou
 
 /// The replication link from a master to a replica.
 pub fn replication(layout: &Layout, master: Placement, replica: Placement) -> Route {
+    if let Some(straight) = across(layout, master, replica, 0.5).filter(|_| layout.is_pair) {
+        return straight;
+    }
     if master.area.left != replica.area.left || master.row > replica.row {
         return between(layout, master, replica);
     }

@@ -43,7 +43,16 @@ pub fn sentences(mesh: &Mesh) -> [Message; 2] {
         }
     };
 
+    let ban = mesh.nodes.iter().filter_map(|node| node.ban).min();
     let progress = match mesh.completed() {
+        // No message spreads this news: each node gets a command.
+        _ if news.kind == NewsKind::Forgotten => match ban.map(duration) {
+            Some(time) => message!("The first ban on gossip ends in {time}.", time),
+            None => message!("The ban on gossip has run out."),
+        },
+        Some(time) if news.kind == NewsKind::Returned => {
+            message!("It was back {time} after the FORGET.", time = duration(time))
+        }
         Some(time) if time.millis() < 100 => message!("The last one learned it at once."),
         Some(time) => message!("The last one learned it after {time}.", time = duration(time)),
         None if news.kind == NewsKind::Failure => {
@@ -63,7 +72,9 @@ pub fn draw(pen: Pen, mesh: &Mesh, area: Rect, span: SimDuration) -> Markup {
     let plot = Rect { top: area.top + HEADLINE_HEIGHT + 8.0, bottom: inner.bottom - 18.0, ..inner };
     let news = mesh.news.filter(|_| plot.height() > 20.0);
 
-    group(&["spread", "card-shape", tone(mesh)])
+    // The filled nodes are those that still know, so the count of the others has another colour.
+    let is_forgotten = mesh.news.is_some_and(|news| news.kind == NewsKind::Forgotten);
+    group(&["spread", "card-shape", if is_forgotten { "tone-text" } else { tone(mesh) }])
         .decorative()
         .child(rect("frame", area, 11.0))
         .child(pen.line(&headline, Font::Bold, inner.row(-2.0, 19.0), "toned"))

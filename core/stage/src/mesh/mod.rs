@@ -3,11 +3,13 @@
 
 mod curve;
 mod message_card;
+mod moment;
 mod network;
 
 use hashslot_base::SimDuration;
 use hashslot_message::{Locale, join_sentences};
 use hashslot_view::mesh::Mesh;
+use hashslot_view::scene::Scene;
 
 use crate::draw::pen::Pen;
 use crate::geometry::{Rect, Size};
@@ -24,6 +26,8 @@ const SIDE_BY_SIDE: Size = Size { width: 640.0, height: 360.0 };
 pub struct MeshPicture<'a> {
     /// The cluster bus at the drawn instant.
     pub mesh: &'a Mesh,
+    /// The scene at the same instant, if its moment is to be drawn.
+    pub scene: Option<&'a Scene>,
     /// The size of the stage.
     pub size: Size,
     /// Whether this is the lab's stage, where a toolbar needs room and nodes have a menu.
@@ -51,7 +55,7 @@ impl MeshPicture<'_> {
             view_box: format!("0 0 {} {}", self.size.width, self.size.height),
             description: join_sentences(sentences.map(|sentence| sentence.render(locale))),
             content: Markup::List(vec![
-                network::draw(pen, self.mesh, areas.network, self.is_in_lab),
+                network::draw(pen, self.mesh, self.scene, areas.network, self.is_in_lab),
                 curve::draw(pen, self.mesh, areas.curve, self.span),
                 areas.card.map(|area| message_card::draw(pen, self.mesh, area)).into(),
                 message_card::next_button(pen, self.mesh, areas.card, areas.network).into(),

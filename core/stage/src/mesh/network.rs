@@ -4,13 +4,15 @@ use std::f64::consts::{PI, TAU};
 
 use hashslot_message::{Arg, Message, message};
 use hashslot_view::ProcessStatus;
-use hashslot_view::mesh::{BusFlight, Knowledge, Mesh, MeshNode, NewsKind};
+use hashslot_view::mesh::{BusFlight, Knowledge, Mesh, MeshNode, News, NewsKind};
+use hashslot_view::scene::{BLACKLIST_TTL, Scene};
 
+use super::moment;
 use crate::draw::pen::Pen;
 use crate::draw::shapes::{circle, group, moving, path, rect, text};
 use crate::geometry::{Point, Rect, Route, Size};
 use crate::markup::{Attribute, Element};
-use crate::{Font, Markup};
+use crate::{Font, Markup, duration};
 
 /// A narrower node has no room for its name.
 const LABELLED_MIN: f64 = 34.0;
@@ -22,20 +24,24 @@ const LINKS_MAX: usize = 1_300;
 const LABEL_HEIGHT: f64 = 20.0;
 
 /// The places of the nodes.
-struct Circle<'a> {
-    mesh: &'a Mesh,
-    area: Rect,
+pub struct Circle<'a> {
+    pub mesh: &'a Mesh,
+    pub area: Rect,
     places: Vec<Point>,
     node: Size,
 }
 
-pub fn draw(pen: Pen, mesh: &Mesh, area: Rect, has_menus: bool) -> Markup {
+pub fn draw(pen: Pen, mesh: &Mesh, scene: Option<&Scene>, area: Rect, has_menus: bool) -> Markup {
     let circle = Circle::new(mesh, area);
     let links = if mesh.links.len() <= LINKS_MAX { &mesh.links[..] } else { &[] };
     let density = if links.len() > 100 { "dense" } else { "" };
     let ways = mesh.nodes.iter().filter_map(|node| circle.way(node));
     let flights = mesh.flights.iter().map(|flight| circle.flight(flight));
-    let nodes = mesh.nodes.iter().map(|node| circle.node(pen, node, has_menus));
+    let moment = scene.and_then(|scene| scene.moment.as_ref());
+    let nodes = mesh.nodes.iter().map(|node| {
+        circle.node(pen, node, has_menus, moment.is_some_and(|moment| moment.is_actor(node.port)))
+    });
+    let notes = mesh.nodes.iter().filter_map(|node| circle.note(pen, node));
 
     Markup::List(vec![
         path(&["bus-links", density], circle.lines(links)).into(),
@@ -43,7 +49,9 @@ pub fn draw(pen: Pen, mesh: &Mesh, area: Rect, has_menus: bool) -> Markup {
         group(&["ways"]).decorative().children(ways).into(),
         group(&["flights"]).decorative().children(flights).into(),
         group(&["nodes"]).children(nodes).into(),
+        group(&["notes"]).decorative().children(notes).into(),
         circle.subject_label(pen).into(),
+        scene.map(|scene| moment::draw(pen, &circle, scene)).into(),
     ])
 }
 
@@ -72,6 +80,10 @@ impl<'a> Circle<'a> {
         index.map_or(self.area.centre(), |index| self.places[index])
     }
 
+    pub fn area_of(&self, port: u16) -> Rect {
+        Rect::around(self.place(port), self.node.width, self.node.height)
+    }
+
     fn lines(&self, pairs: &[(u16, u16)]) -> String {
         let pixel = |point: Point| format!("{} {}", point.x as i32, point.y as i32);
         let ends = pairs.iter().map(|&(from, to)| [from, to].map(|port| pixel(self.place(port))));
@@ -82,12 +94,7 @@ impl<'a> Circle<'a> {
     fn way(&self, node: &MeshNode) -> Option<Element> {
         let (sender, id) = node.source?;
         let from = self.place(sender);
-        let centre = self.place(node.port);
-
-        // The tip ends at the edge of the receiver.
-        let edge = ((self.node.width / 2.0 + 2.0) / (from.x - centre.x).abs())
-            .min((self.node.height / 2.0 + 2.0) / (from.y - centre.y).abs());
-        let to = centre.lerp(from, edge.min(0.9));
+        let to = moment::edge(self.area_of(node.port), from);
         let route = Route::from(from).curve(from, from, to);
 
         let is_open = self.mesh.opened.as_ref().is_some_and(|opened| opened.id == id);
@@ -113,10 +120,10 @@ impl<'a> Circle<'a> {
         super::curve::tone(self.mesh)
     }
 
-    fn node(&self, pen: Pen, node: &MeshNode, has_menu: bool) -> Element {
-        let area = Rect::around(self.place(node.port), self.node.width, self.node.height);
+    fn node(&self, pen: Pen, node: &MeshNode, has_menu: bool, is_acting: bool) -> Element {
+        let area = self.area_of(node.port);
         let is_subject = self.mesh.news.is_some_and(|news| news.about == node.port);
-        let (state, words) = state_of(node, is_subject);
+        let (state, words) = state_of(node, self.mesh.news, is_subject);
         let role = if node.is_master { message!("master") } else { message!("replica") };
         let description =
             message!("{node}, {role}: {state}", node = Arg::Node(node.port), role, state = words);
@@ -126,15 +133,19 @@ impl<'a> Circle<'a> {
         let name = if area.width() >= LABELLED_MIN { name } else { String::new() };
         let has_role = self.node.width >= WITH_ROLE;
         let name_at = area.centre().plus(0.0, if has_role { -6.0 } else { 0.0 });
-        let element = group(&["node", self.tone(), if is_subject { "subject" } else { "" }])
-            .with(Attribute::DataPort, node.port.to_string())
-            .with(Attribute::DataRef, node.port.to_string())
-            .with(Attribute::DataState, state)
-            .with(Attribute::AriaLabel, description.render(pen.locale))
-            .child(rect("ring", area.grown(3.5), area.height() / 2.0 + 3.5))
-            .child(rect("body", area, area.height() / 2.0))
-            .child(text(&name, Font::Bold, size, name_at, "middle"))
-            .child(has_role.then(|| pen.line(&role, Font::Sans, area.row(21.0, 11.0), "middle")));
+        let acting = if is_acting { "acting" } else { "" };
+        let element =
+            group(&["node", self.tone(), if is_subject { "subject" } else { "" }, acting])
+                .with(Attribute::DataPort, node.port.to_string())
+                .with(Attribute::DataRef, node.port.to_string())
+                .with(Attribute::DataState, state)
+                .with(Attribute::AriaLabel, description.render(pen.locale))
+                .child(rect("ring", area.grown(3.5), area.height() / 2.0 + 3.5))
+                .child(rect("body", area, area.height() / 2.0))
+                .child(text(&name, Font::Bold, size, name_at, "middle"))
+                .child(
+                    has_role.then(|| pen.line(&role, Font::Sans, area.row(21.0, 11.0), "middle")),
+                );
 
         match has_menu {
             true => element
@@ -143,6 +154,24 @@ impl<'a> Circle<'a> {
                 .with(Attribute::Tabindex, "0"),
             false => element.with(Attribute::Role, "img"),
         }
+    }
+
+    /// The words below a node that has forgotten the subject, with a bar for the rest of its ban.
+    fn note(&self, pen: Pen, node: &MeshNode) -> Option<Element> {
+        let (state, words) = state_of(node, self.mesh.news, false);
+        if state != FORGOT || self.node.width < LABELLED_MIN {
+            return None;
+        }
+
+        let area = self.area_of(node.port);
+        let line = Rect::around(Point::new(area.x_at(0.5), area.bottom + 13.0), 150.0, 12.0);
+        let rail = Rect { top: line.bottom + 3.0, bottom: line.bottom + 7.0, ..area };
+        let ban = node.ban.map(|left| {
+            let part = left.millis() as f64 / BLACKLIST_TTL.millis() as f64;
+            let level = Rect { right: rail.x_at(part), ..rail };
+            Markup::List(vec![rect("rail", rail, 2.0), rect("level", level, 2.0)])
+        });
+        Some(group(&["tone-warn"]).child(pen.line(&words, Font::Sans, line, "middle")).child(ban))
     }
 
     fn subject_label(&self, pen: Pen) -> Option<Markup> {
@@ -175,8 +204,28 @@ impl<'a> Circle<'a> {
     }
 }
 
-/// The value of `data-state`, and the same in words.
-fn state_of(node: &MeshNode, is_subject: bool) -> (&'static str, Message) {
+/// The `data-state` of a node that has deleted the subject from its table.
+const FORGOT: &str = "forgot";
+
+/// The value of `data-state`, and the same in words. If the news is that a node comes or goes, a
+/// filled node always has it in its table.
+fn state_of(node: &MeshNode, news: Option<News>, is_subject: bool) -> (&'static str, Message) {
+    if let Some(News { kind, about, .. }) = news {
+        let subject = Arg::Node(about);
+        match (kind, node.knowledge, node.ban) {
+            (NewsKind::Forgotten, Some(Knowledge::Knows), Some(left)) => {
+                return (FORGOT, message!("forgot, ban: {time}", time = duration(left)));
+            }
+            (NewsKind::Forgotten, Some(Knowledge::Knows), None)
+            | (NewsKind::Returned, Some(Knowledge::Unaware), _) => {
+                return (FORGOT, message!("forgot {node}", node = subject));
+            }
+            (NewsKind::Forgotten, Some(_), _) => {
+                return ("knows", message!("still knows {node}", node = subject));
+            }
+            _ => {}
+        }
+    }
     match (node.knowledge, node.status) {
         (Some(Knowledge::Knows), _) => ("knows", message!("has the news")),
         (Some(Knowledge::Suspects), _) => ("suspects", message!("has only its own suspicion")),

@@ -30,10 +30,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         return Vec::new();
     }
     let cover = sources.cover_of(node.port);
-    let covered =
-        |name| Row::new(Kind::Key("covered"), 3, name, Some(message!("hidden"))).toned(Tone::Own);
     if cover.is_some_and(|cover| cover.keys.is_empty()) {
-        return vec![covered(message!("keys"))];
+        return Vec::new();
     }
     let hidden = cover.map_or(&[][..], |cover| &cover.keys);
     let is_shown = |chip: &&KeyChip| {
@@ -42,8 +40,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let mut chips: Vec<(usize, &KeyChip)> =
         scene.keys.chips.iter().filter(is_shown).enumerate().collect();
     chips.sort_by_key(|(_, chip)| chip.order);
-    let mut rows: Vec<Row> = hidden.iter().map(|name| covered(verbatim(name))).collect();
-    rows.extend(chips.iter().map(|&(place, chip)| key_row(sources, scene, chip, place as u8)));
+    let row = |&(place, chip): &(usize, &KeyChip)| key_row(sources, scene, chip, place as u8);
+    let mut rows: Vec<Row> = chips.iter().map(row).collect();
     let is_stored = |chip: &&KeyChip| {
         matches!(chip.state, KeyState::Present | KeyState::Stale | KeyState::Stranded)
     };
@@ -60,6 +58,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
 /// Notes on the last key among the `kept` rows how many of the node's `count` keys did not fit. If
 /// no key was kept, returns their number for the header instead.
 pub fn mark_hidden_keys(
+    sources: &Sources,
     all: &[RenderedRow],
     kept: &mut [RenderedRow],
     count: u64,
@@ -68,7 +67,8 @@ pub fn mark_hidden_keys(
     let is_count = |row: &RenderedRow| row.kind == Kind::KeyCount;
     let listed =
         |rows: &[RenderedRow]| rows.iter().filter(|row| is_stored(row) || is_count(row)).count();
-    let is_covered = all.iter().any(|row| row.kind == Kind::Key("covered"));
+    let is_covered =
+        sources.cover.is_some() || all.iter().any(|row| row.kind == Kind::Key("covered"));
     if is_covered || kept.iter().any(is_count) || listed(kept) == listed(all) {
         return None;
     }
@@ -76,7 +76,9 @@ pub fn mark_hidden_keys(
     let Some(last) = kept.iter_mut().rfind(|row| is_stored(row)) else {
         return Some(key_count(count));
     };
-    last.more_keys = hidden;
+    // With its unit, or it would read as a change of the value beside it.
+    let more = plural!(hidden, "+{count} key", "+{count} keys");
+    last.more_keys = if hidden > 0 { sources.render(&more) } else { String::new() };
     None
 }
 

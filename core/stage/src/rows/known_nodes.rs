@@ -1,11 +1,11 @@
 //! The rows of the messages layer: each node's known peers, while not all nodes know each other.
 
-use hashslot_base::Layer;
+use hashslot_base::{Layer, SimDuration};
 use hashslot_message::{Arg, message, plural};
-use hashslot_view::scene::NodeScene;
+use hashslot_view::scene::{BLACKLIST_TTL, Change, Entry, NodeScene};
 use hashslot_view::{NodeOnStage, ProcessStatus};
 
-use super::{Row, Tone, time, verbatim};
+use super::{Kind, Row, TableChip, Tone, time, verbatim};
 use crate::Sources;
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
@@ -29,24 +29,51 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let ports = all.iter().map(|other| other.port);
     let unknown: Vec<u16> =
         ports.filter(|port| *port != node.port && !knows.contains(port)).collect();
-    let row = match (&scene.opinions.bans[..], knows.len()) {
-        ([.., (port, left)], _) if unknown.contains(port) => {
-            let node = Arg::Node(*port);
-            let row = Row::pair(6, message!("forgot {node}, ignores it for", node), time(*left));
-            row.or(message!("forgot {node}", node)).toned(Tone::Warn)
-        }
-        (_, 0) => Row::tag(6, Tone::Warn, message!("knows no other node")).or(message!("alone")),
-        (_, count) if is_complete => {
+    let banned = scene.opinions.bans.last().filter(|(port, _)| unknown.contains(port));
+
+    let row = match knows.len() {
+        0 => Row::tag(6, Tone::Warn, message!("knows no other node")).or(message!("alone")),
+        count if is_complete => {
             let others = plural!(count, "{count} other", "{count} others");
             Row::pair(15, message!("knows all"), others).or(message!("knows"))
         }
-        (_, count) if count <= unknown.len() => {
+        count if count <= unknown.len() => {
             Row::pair(15, message!("knows only"), listed(knows)).or(message!("knows"))
         }
         _ => Row::pair(15, message!("does not know"), listed(&unknown)).or(message!("unknown:")),
     };
-    let epoch = (is_subject && !is_complete && node.config_epoch > 0).then(|| {
-        Row::pair(16, message!("config epoch"), verbatim(node.config_epoch)).or(message!("epoch"))
-    });
-    [row].into_iter().chain(epoch).collect()
+    let row = match is_subject && !knows.is_empty() {
+        true => Row { kind: Kind::Table(chips(sources, node, knows)), rank: 9, ..row },
+        false => row,
+    };
+
+    let epoch = (is_subject && !is_complete && node.config_epoch > 0).then_some(node.config_epoch);
+    let ban = banned.map(|&(port, left)| ban(port, left));
+    ban.into_iter().chain([row]).chain(epoch.map(config_epoch)).collect()
+}
+
+/// Every other node as this node's table has it.
+fn chips(sources: &Sources, node: &NodeOnStage, knows: &[u16]) -> Vec<TableChip> {
+    let chip = |other: &NodeOnStage| {
+        let added = Change::Entry { peer: other.port, state: Entry::Added };
+        let state = match knows.contains(&other.port) {
+            true if sources.changes_at(node.port).any(|change| *change == added) => "added",
+            true => "known",
+            false => "unknown",
+        };
+        TableChip { name: sources.locale.node(other.port), state }
+    };
+    sources.stage.nodes.iter().filter(|other| other.port != node.port).map(chip).collect()
+}
+
+/// The time for which a node still ignores gossip about a forgotten peer.
+pub fn ban(peer: u16, left: SimDuration) -> Row {
+    let node = Arg::Node(peer);
+    let name = message!("forgot {node}, ignores it for", node);
+    let row = Row::gauge(6, name, time(left), (left.millis(), BLACKLIST_TTL.millis()));
+    row.or(message!("forgot {node}", node)).toned(Tone::Warn)
+}
+
+pub fn config_epoch(epoch: u64) -> Row {
+    Row::pair(16, message!("config epoch"), verbatim(epoch)).or(message!("epoch"))
 }

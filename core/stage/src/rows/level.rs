@@ -19,11 +19,11 @@ const DEFAULT_LAG: SimDuration = SimDuration::from_secs(10);
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
-    if !sources.layers.has(Layer::Opinions) && owns_slots {
+    if sources.is_plain() && owns_slots {
         rows.extend(Detection::of(sources, node).map(|found| detection(sources, found)));
     }
     let is_over = sources.scene.shop.as_ref().is_some_and(|shop| shop.state == ShopState::Over);
-    if !sources.layers.has(Layer::Opinions) && !is_over {
+    if sources.is_plain() && !is_over {
         rows.extend(scene.opinions.candidacy.into_iter().flat_map(candidacy));
         if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| owns_slots) {
             let row = Row::pair(3, message!("voted for"), node_name(to));

@@ -1,12 +1,16 @@
 //! The rows of the cards. Each layer turns its part of the scene into rows, and a card draws as
 //! many as it has room for.
 //!
+//! The rows of the moment come first, whichever layers are on.
+//!
 //! A layer shows nothing for normal state. Ranks decide which rows stay on a full card: 0 to 9 for
 //! current activity, 10 to 19 for the keys and gauges of the lesson, 20 and above for the rest.
 
 mod addresses;
+mod changes;
 mod channels;
 pub mod clients;
+mod cover;
 mod disk;
 mod keys;
 mod known_nodes;
@@ -23,6 +27,7 @@ mod requests;
 mod row;
 mod shop;
 mod slot_map;
+mod suspicions;
 mod work;
 
 use hashslot_base::{Layer, SimDuration};
@@ -33,7 +38,7 @@ use crate::{Sources, duration};
 pub use keys::mark_hidden_keys;
 pub use opinions::flag_name;
 pub use replication::LinkState;
-pub use row::{Kind, RenderedRow, Row, SlotStrip, Tone, most_important};
+pub use row::{Kind, RenderedRow, Row, SlotStrip, TableChip, Tone, most_important};
 
 /// The order of the layers on a card.
 const ORDER: [Layer; 11] = {
@@ -58,7 +63,14 @@ pub fn of_node(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     if let Some((cluster, node)) = sources.observed.zip(sources.observed_node(node.port)) {
         return observed::rows(sources, cluster, node);
     }
-    let mut rows = simulated_rows(sources, node);
+
+    // A layer's row that the moment has too would say the same thing twice.
+    let mut rows = changes::rows(sources, node);
+    let mut others = simulated_rows(sources, node);
+    others.retain(|other| rows.iter().all(|changed| changed.name != other.name));
+    rows.extend(cover::rows(sources, node));
+    rows.extend(others);
+
     rows.extend(sources.real_node(node.port).into_iter().flat_map(real_node::rows));
     let invitations = sources.level.into_iter().flat_map(|level| &level.invitations);
     rows.extend(invitations.filter(|invitation| invitation.port == node.port).map(|invitation| {

@@ -1,15 +1,13 @@
-//! Card rows for failure detection: PFAIL and FAIL flags, the node timeout gauge, and elections.
+//! Card rows for a node's health, the flags that others have set for it, and elections.
 
-use std::collections::BTreeSet;
-
-use hashslot_base::{Layer, SimDuration};
+use hashslot_base::Layer;
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::{Health, Opinion};
 use hashslot_view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_view::{NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, owner_in};
 
-use super::{Row, Tone, node_count, node_name, part_of, time, verbatim};
-use crate::{Sources, duration};
+use super::{Row, Tone, node_count, node_name, suspicions, time, verbatim};
+use crate::{Density, Sources};
 
 /// The label for a peer's health: the Redis flag, such as PFAIL, or a plain word if there is no
 /// flag.
@@ -24,7 +22,7 @@ pub fn flag_name(opinion: Opinion) -> Message {
     }
 }
 
-fn tone(opinion: Opinion) -> Option<Tone> {
+pub fn tone(opinion: Opinion) -> Option<Tone> {
     match opinion {
         Opinion::Ok | Opinion::Handshake => None,
         Opinion::Pfail | Opinion::Sdown => Some(Tone::Warn),
@@ -36,7 +34,7 @@ fn tone(opinion: Opinion) -> Option<Tone> {
 /// serves keys.
 pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     // In a game level, PFAIL and FAIL are shown only if the opinions layer is active.
-    let has_flags = sources.level.is_none() || sources.layers.has(Layer::Opinions);
+    let has_flags = !sources.is_plain();
     let mut rows = Vec::from_iter(flagged_by_others(sources, node).filter(|_| has_flags));
     if sources.truth_of(node) != Some(ProcessStatus::Running) {
         return rows;
@@ -65,14 +63,18 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let is_hidden = sources.cover.is_some_and(|cover| cover.hides_health);
     if node.health == Health::Fail && !node.slots.is_empty() && !is_hidden {
         let rank = if sources.level.is_some() && successor.is_none() { 1 } else { 7 };
-        rows.push(
-            Row::tag(rank, Tone::Bad, message!("refuses all keys")).or(message!("refuses all")),
-        );
+        rows.push(refusal(rank));
     }
     rows
 }
 
-/// The worst flag that other nodes have set for `node`, and the number of voters that agree.
+/// The row of a node whose cluster state is fail.
+pub fn refusal(rank: u8) -> Row {
+    Row::tag(rank, Tone::Bad, message!("refuses all keys")).or(message!("refuses all"))
+}
+
+/// The worst flag that other nodes have set for `node`. A cluster's count of masters is not here,
+/// but on the card of each node that counts.
 fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     // Ignore observers that flag most of their peers: such an observer is itself isolated.
     let (all, ring) = (&sources.stage.nodes, &sources.stage.ring);
@@ -90,35 +92,26 @@ fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
     let flagging = || node.opinions.iter().filter(is_flag).filter(|view| counts(view.by));
     let worst = flagging().max_by_key(|view| tone(view.opinion) == Some(Tone::Bad))?;
     let (flag, tone) = (flag_name(worst.opinion), tone(worst.opinion)?);
-    let sentinels = all.iter().filter(|other| other.role == RoleOnStage::Sentinel);
-    let owners = ring.iter().filter_map(|arc| arc.owner);
-    let voters: BTreeSet<u16> = owners.chain(sentinels.map(|sentinel| sentinel.port)).collect();
-    let agree = flagging().filter(|view| voters.contains(&view.by)).count();
-    let (count, is_cluster, is_suspicion) = (voters.len(), !ring.is_empty(), tone == Tone::Warn);
+    let sentinels = || all.iter().filter(|other| other.role == RoleOnStage::Sentinel);
+    let agree = flagging().filter(|view| sentinels().any(|other| other.port == view.by)).count();
+    let (count, is_suspicion) = (sentinels().count(), tone == Tone::Warn);
+    let has_evidence = !ring.is_empty()
+        && sources.layers.has(Layer::Opinions)
+        && sources.layout.density == Density::Cards;
+
     let text = match (sources.stage.seen_by.map(Arg::Node), agree) {
         (Some(viewer), _) => message!("{flag}, says {viewer}", flag, viewer),
-        // Omit the count of agreeing masters for a FAIL node without slots: the set of voting
-        // masters has changed since the quorum was reached.
-        _ if !is_suspicion && !voters.contains(&node.port) && is_cluster => {
-            message!("marked as {flag}", flag)
+        _ if is_suspicion && has_evidence => return None,
+        (None, 0) if is_suspicion && flagging().count() == 1 => {
+            message!("suspected by {node}", node = Arg::Node(worst.by))
         }
-        (None, 0) if is_suspicion => message!("suspected by {node}", node = Arg::Node(worst.by)),
-        (None, 1) if is_suspicion && is_cluster => {
-            plural!(count, "suspected by 1 of {count} master", "suspected by 1 of {count} masters")
-        }
+        (None, 0) if is_suspicion => message!("suspected by several nodes"),
         (None, 1) if is_suspicion => plural!(
             count,
             "suspected by 1 of {count} Sentinel",
             "suspected by 1 of {count} Sentinels"
         ),
         (None, 0 | 1) => message!("marked as {flag}", flag),
-        (None, _) if is_cluster => plural!(
-            count,
-            "{flag}: {agree} of {count} master agrees",
-            "{flag}: {agree} of {count} masters agree",
-            flag,
-            agree
-        ),
         (None, _) => plural!(
             count,
             "{flag}: {agree} of {count} Sentinel agrees",
@@ -133,36 +126,21 @@ fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let opinions = &scene.opinions;
     let mut rows = opinions.candidacy.map(candidacy).unwrap_or_default();
-    // On a replica, show only how it flags its own master; its other flags have no effect.
-    let (rank, master) = match node.role {
-        RoleOnStage::Replica { of } => (11, of),
-        RoleOnStage::Master | RoleOnStage::Sentinel => (6, None),
+    let master = match node.role {
+        RoleOnStage::Replica { of } => of,
+        RoleOnStage::Master | RoleOnStage::Sentinel => None,
     };
-    let matters =
-        |port: u16| master.is_none_or(|master| master == port) && opinions.candidacy.is_none();
-    let others = sources.stage.nodes.iter().filter(|other| matters(other.port));
-    let flagged = others.filter_map(|other| {
-        let opinion = other.opinions.iter().find(|view| view.by == node.port)?.opinion;
-        Some((other.port, opinion, tone(opinion)?))
-    });
-    rows.extend(own_flags(rank, &flagged.collect::<Vec<_>>()));
-    // Show no timeout gauge for a NOADDR peer, since the node timeout does not run for it.
-    let is_lost = |port: u16| {
-        scene.wrong_addresses.iter().any(|wrong| wrong.peer == port && wrong.address.is_none())
-    };
-    if let Some((port, waited)) =
-        opinions.awaits.filter(|&(port, _)| matters(port) && !is_lost(port))
-        && !sources.stage.ring.is_empty()
-    {
-        let (node, timeout) = (Arg::Node(port), SimDuration::from_millis(opinions.timeout_ms));
-        let times = match sources.is_narrow() {
-            true => time(waited),
-            false => part_of(duration(waited), duration(timeout)),
-        };
-        let parts = (waited.millis(), timeout.millis());
-        let gauge = Row::gauge(rank, message!("{node} is silent", node), times, parts);
-        rows.push(gauge.or(message!("{node}?", node)).toned(Tone::Warn));
+
+    if node.role != RoleOnStage::Sentinel {
+        rows.extend(suspicions::rows(sources, node, scene));
+    } else if opinions.candidacy.is_none() {
+        let flagged = sources.stage.nodes.iter().filter_map(|other| {
+            let opinion = other.opinions.iter().find(|view| view.by == node.port)?.opinion;
+            Some((other.port, opinion, tone(opinion)?))
+        });
+        rows.extend(own_flags(6, &flagged.collect::<Vec<_>>()));
     }
+
     // A master that has handed over keeps its vote on record, but a replica has none to show.
     let is_current = |given: &Vote| master.is_none() || matches!(given, Vote::Refused { .. });
     rows.extend(opinions.vote.filter(is_current).map(|given| vote(given, master.is_some())));
@@ -176,14 +154,15 @@ pub fn own_flags(rank: u8, flagged: &[(u16, Opinion, Tone)]) -> Vec<Row> {
         let row = Row::pair(rank, name, flag_name(opinion));
         return vec![row.or(node_count(flagged.len())).toned(tone)];
     }
-    let row = |&(port, opinion, tone): &(u16, Opinion, Tone)| {
-        let name = message!("sees {node} as", node = Arg::Node(port));
-        Row::pair(rank, name, flag_name(opinion)).or(node_name(port)).toned(tone)
-    };
-    flagged.iter().map(row).collect()
+    flagged.iter().map(|&(port, opinion, tone)| flag_row(rank, port, opinion, tone)).collect()
 }
 
-fn vote(vote: Vote, is_replica: bool) -> Row {
+pub fn flag_row(rank: u8, peer: u16, opinion: Opinion, tone: Tone) -> Row {
+    let name = message!("sees {node} as", node = Arg::Node(peer));
+    Row::pair(rank, name, flag_name(opinion)).or(node_name(peer)).toned(tone)
+}
+
+pub fn vote(vote: Vote, is_replica: bool) -> Row {
     let candidate = |port| message!("for {candidate}", candidate = Arg::Node(port));
     match vote {
         Vote::Granted { epoch, to } => {
@@ -239,8 +218,12 @@ pub fn candidacy(candidacy: Candidacy) -> Vec<Row> {
 /// The votes of a candidate, as full and empty dots.
 fn tally(votes: u64, needed: u64) -> Row {
     let dots = (0..needed.min(7)).map(|dot| if dot < votes { "\u{25cf}" } else { "\u{25cb}" });
-    let name =
-        plural!(needed, "{votes} of {count} vote needed", "{votes} of {count} votes needed", votes);
+    let name = plural!(
+        votes,
+        "has {count} vote, needs {needed}",
+        "has {count} votes, needs {needed}",
+        needed
+    );
     let row = Row::pair(1, name, verbatim(dots.collect::<Vec<_>>().join(" ")));
     row.or(message!("votes")).toned(Tone::Good)
 }

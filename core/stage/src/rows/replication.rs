@@ -40,7 +40,7 @@ impl LinkState {
         let down = || (message!("link down"), message!(context "link": "down"), Tone::Bad);
         let (label, word, tone) = match (replication.link?, replication.resync) {
             _ if node.truth == ProcessStatus::Gone => down(),
-            _ if is_orphan && sources.level.is_some() => down(),
+            _ if is_orphan && sources.stage.seen_by.is_none() => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
             (Link::Down, _) => down(),
             (Link::Syncing, _) => {
@@ -106,7 +106,8 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
     if node.truth == ProcessStatus::Gone {
         return Vec::new();
     }
-    let is_hidden = sources.cover.is_some_and(|cover| cover.hides_pause);
+    let is_hidden =
+        sources.cover.is_some_and(|cover| cover.hides_pause && cover.is_asked(node.port));
     let paused = (scene.replication.are_writes_paused && !is_hidden).then(|| {
         Row::tag(1, Tone::Warn, message!("writes are paused")).or(message!("writes wait"))
     });
@@ -120,8 +121,10 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         return Vec::new();
     }
     let mut rows = work::buffers(sources, scene);
-    // Omit the offset for a node without keys, where it would count only replication PINGs.
-    if scene.keys.count == 0 {
+    // The offset of a node without keys would count only replication PINGs.
+    let is_on_strip =
+        sources.stream().is_some_and(|it| it.rows.iter().any(|row| row.port == node.port));
+    if scene.keys.count == 0 || is_on_strip {
         return rows;
     }
     rows.push(Row::pair(13, message!("offset"), verbatim(scene.replication.offset)));

@@ -1,6 +1,6 @@
 //! A row of a card: a name on the left, and a value on the right.
 
-use hashslot_message::{Locale, Message};
+use hashslot_message::{Locale, Message, message};
 
 /// One line of a node's or client's card, with its text not yet translated.
 #[derive(Clone, Debug, PartialEq)]
@@ -16,6 +16,8 @@ pub struct Row {
     pub tone: Tone,
     /// Rows with a lower rank are kept when the card is full.
     pub rank: u8,
+    /// Whether the moment has changed it.
+    pub is_changed: bool,
 }
 
 /// A [`Row`] with its messages rendered in a locale. An absent message is an empty string.
@@ -26,16 +28,19 @@ pub struct RenderedRow {
     pub short: String,
     pub value: String,
     pub quoted: String,
-    /// The number of further keys for which the card has no room.
-    pub more_keys: u64,
+    /// The note on the further keys for which the card has no room.
+    pub more_keys: String,
     pub tone: Tone,
     pub rank: u8,
+    pub is_changed: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum Kind {
     /// A name and a value.
     Pair,
+    /// A pair whose name is a count, which a narrow card keeps in place of the value.
+    Count,
     /// A state label on a coloured background.
     Tag,
     /// A Redis key. The string holds the CSS classes for the key's state.
@@ -50,6 +55,18 @@ pub enum Kind {
     Votes(u32, u32),
     /// The number of all keys of a node.
     KeyCount,
+    /// A question, whose answer a prediction hides.
+    Covered,
+    /// A node's table, as a chip for each other node. A narrow card has the name and value instead.
+    Table(Vec<TableChip>),
+}
+
+/// A node in the table of another.
+#[derive(Clone, Debug, PartialEq)]
+pub struct TableChip {
+    pub name: String,
+    /// The CSS class for the state of the entry.
+    pub state: &'static str,
 }
 
 /// A client's slot map, drawn as a strip. Ranges are `(start, end)`, as fractions of all slots.
@@ -89,7 +106,16 @@ impl Tone {
 
 impl Row {
     pub fn new(kind: Kind, rank: u8, name: Message, value: Option<Message>) -> Row {
-        Row { kind, name, short: None, value, quoted: None, tone: Tone::Plain, rank }
+        Row {
+            kind,
+            name,
+            short: None,
+            value,
+            quoted: None,
+            tone: Tone::Plain,
+            rank,
+            is_changed: false,
+        }
     }
 
     /// A row without a value or a background.
@@ -114,6 +140,16 @@ impl Row {
         Row { tone, ..self }
     }
 
+    /// A cover that stands in for the answer to `question`.
+    pub fn covered(question: Message) -> Row {
+        Row::new(Kind::Covered, 0, question, Some(message!("hidden")))
+    }
+
+    /// Marks the row as the one that the moment has changed, which every card has room for.
+    pub fn changed(self) -> Row {
+        Row { rank: 0, is_changed: true, ..self }
+    }
+
     /// Sets the name for a narrow card.
     pub fn or(self, short: Message) -> Row {
         Row { short: Some(short), ..self }
@@ -133,9 +169,10 @@ impl Row {
             short: render(self.short),
             value: render(self.value),
             quoted: render(self.quoted),
-            more_keys: 0,
+            more_keys: String::new(),
             tone: self.tone,
             rank: self.rank,
+            is_changed: self.is_changed,
         }
     }
 }
@@ -143,7 +180,7 @@ impl Row {
 /// The `count` most important rows, in their original order.
 pub fn most_important(rows: &[RenderedRow], count: usize) -> Vec<RenderedRow> {
     let mut order: Vec<usize> = (0..rows.len()).collect();
-    order.sort_by_key(|&index| rows[index].rank);
+    order.sort_by_key(|&index| (!rows[index].is_changed, rows[index].rank));
     order.truncate(count);
     order.sort();
     order.into_iter().map(|index| rows[index].clone()).collect()

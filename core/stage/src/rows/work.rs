@@ -13,7 +13,8 @@ use crate::units::percent;
 pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let work = &scene.work;
     let is_alive = node.truth != ProcessStatus::Gone;
-    let hides_error = sources.cover.is_some_and(|cover| cover.hides_refusal);
+    let hides_error =
+        sources.cover.is_some_and(|cover| cover.hides_refusal && cover.is_asked(node.port));
     let refusal = |text| Some(Row::tag(1, Tone::Bad, text).or(verbatim("MISCONF")));
     let disk = match (work.is_disk_full, work.disk_error.filter(|_| is_alive && !hides_error)) {
         (true, Some(_)) => refusal(message!("disk is full: MISCONF")),

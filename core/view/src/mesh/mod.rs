@@ -67,6 +67,9 @@ pub struct MeshNode {
     pub learned: Option<SimDuration>,
     /// The sender of the message from which it learned the news, and that message.
     pub source: Option<(u16, MessageId)>,
+    /// The time for which it still ignores gossip about the subject, after CLUSTER FORGET.
+    #[serde(default)]
+    pub ban: Option<SimDuration>,
 }
 
 impl Mesh {
@@ -91,6 +94,7 @@ impl Mesh {
                 suspected: None,
                 learned: None,
                 source: None,
+                ban: None,
             };
             if let Some(spread) = spread {
                 spread.describe(session, actor, &mut node);

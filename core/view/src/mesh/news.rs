@@ -7,6 +7,7 @@ use hashslot_sim::{Session, World};
 use serde::{Deserialize, Serialize};
 
 use super::{MeshNode, MessageId, News, port_of};
+use crate::scene::BLACKLIST_TTL;
 use crate::stage::process_status;
 use crate::{Names, ProcessStatus};
 
@@ -150,9 +151,12 @@ impl<'a> Spread<'a> {
 
         match earlier {
             Some(spread) if spread.kind == kind => spread.events.push(event),
-            _ => {
+            earlier => {
+                // The time that a forgotten node takes to return counts from the FORGET.
+                let forgotten = earlier.filter(|_| kind == NewsKind::Returned);
+                let began = forgotten.map_or(event.at, |spread| spread.began);
                 spreads.retain(|spread| spread.id != id);
-                spreads.push(Spread { kind, id, subject, began: event.at, events: vec![event] });
+                spreads.push(Spread { kind, id, subject, began, events: vec![event] });
             }
         }
     }
@@ -197,6 +201,11 @@ impl<'a> Spread<'a> {
             let event = own().rfind(|event| !is_suspicion(event) && !is_handshake(event));
             node.learned = Some(event.map_or(SimDuration::ZERO, |one| one.at.since(self.began)));
             node.source = event.and_then(|event| source(session, event));
+
+            let forgotten = event.filter(|_| self.kind == NewsKind::Forgotten);
+            let banned_until = forgotten.map(|event| event.at + BLACKLIST_TTL);
+            node.ban =
+                banned_until.filter(|&end| end > session.now()).map(|end| end.since(session.now()));
         }
     }
 }

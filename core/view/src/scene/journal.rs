@@ -16,8 +16,8 @@ use crate::mesh::news;
 pub struct Journal {
     /// The positions of client events, and of steps other than waits.
     pub(super) calls: Vec<usize>,
-    /// The positions of process lifecycle events, and of facts about elections, resyncs and role
-    /// changes.
+    /// The positions of process lifecycle events, and of facts about failures, elections, resyncs
+    /// and role changes.
     pub(super) facts: Vec<usize>,
     /// The positions of the events by which news begins or reaches a node.
     pub(crate) news: Vec<usize>,
@@ -113,7 +113,12 @@ fn new_master(fact: &Fact) -> Option<NodeId> {
 fn is_indexed(fact: &Fact) -> bool {
     matches!(
         fact,
-        Fact::ElectionScheduled { .. }
+        Fact::PfailSet { .. }
+            | Fact::PfailCleared { .. }
+            | Fact::FailSet { .. }
+            | Fact::FailAssumed { .. }
+            | Fact::FailCleared { .. }
+            | Fact::ElectionScheduled { .. }
             | Fact::ElectionImpossible { .. }
             | Fact::ElectionStarted { .. }
             | Fact::ElectionExpired { .. }
@@ -124,9 +129,11 @@ fn is_indexed(fact: &Fact) -> bool {
             | Fact::FailoverTimedOut { .. }
             | Fact::BecameMaster { .. }
             | Fact::BecameReplica { .. }
+            | Fact::ReplicaLost { .. }
             | Fact::FullSyncStarted { .. }
             | Fact::Work(Work::ReplicaOverflowed { .. })
             | Fact::FullSyncDone { .. }
+            | Fact::PartialSyncGranted { .. }
             | Fact::PartialSyncDone { .. }
             | Fact::PeerForgotten { .. }
             | Fact::Reassigned { .. }

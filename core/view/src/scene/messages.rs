@@ -1,21 +1,20 @@
-//! The messages layer: the messages that led to the shown event, each with its content.
+//! The messages on the stage, and those of them that belong to the last step's commands.
 
 use std::net::Ipv4Addr;
 
 use bytes::Bytes;
-use hashslot_base::{ActorId, NodeId, SimDuration, Slot, quote_arg};
+use hashslot_base::{ActorId, NodeId, Slot, quote_arg};
 use hashslot_message::{Arg, Message as Label, binary_fields, message};
-use hashslot_node::{Fact, Kind, Signal, Work};
 use hashslot_sim::client::{ClientNote, Endpoint, Failure, Redirect};
-use hashslot_sim::directory::endpoint_of;
-use hashslot_sim::event::{Event, EventKind, PacketSummary};
+use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::pending_endpoint;
 use hashslot_store::Reply;
 use serde::{Deserialize, Serialize};
 
 use super::clients::card_name;
+use super::moment::causing_message;
 use super::replies::reply_label;
-use super::{Context, addresses, packets};
+use super::{Circle, Context, addresses, circle};
 use crate::events::shortened;
 use crate::preview::texts;
 
@@ -44,9 +43,17 @@ pub struct Message {
     #[doc(hidden)]
     #[serde(skip)]
     pub is_uncounted: bool,
+    /// Whether the caption speaks of it, so that it is drawn with any layers.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_named: bool,
+    /// The number of earlier hops of its command that are no longer drawn.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub hops_left_out: u32,
 }
 
-binary_fields!(Message: label, redirect, is_uncounted);
+binary_fields!(Message: label, redirect, is_uncounted, is_named, hops_left_out);
 
 impl Message {
     /// Makes a message that has no [`Message::redirect`].
@@ -65,6 +72,8 @@ impl Message {
             label,
             redirect: None,
             is_uncounted: false,
+            is_named: false,
+            hops_left_out: 0,
         }
     }
 }
@@ -135,29 +144,44 @@ pub enum MessageKind {
     Replication,
     /// A failed connection from outside the container network to an unpublished address.
     Unreachable,
+    /// A PING or PONG whose gossip reports a failure.
+    Report,
 }
 
+/// The most requests and replies on the stage.
 const MESSAGES_MAX: usize = 4;
 /// The maximum number of recent client events scanned for requests and replies to display.
 const NOTES_MAX: usize = 32;
-/// How long the network message that caused a node's event stays displayed, in simulated time.
-const FACT_SHOWN: SimDuration = SimDuration::from_millis(900);
 pub(super) const TEXT_MAX: usize = 80;
-/// How many causes are followed back to find the message behind an event.
-const CAUSES_MAX: usize = 6;
-/// How many events after the start of an election are searched for its vote requests.
-const BROADCAST_MAX: usize = 64;
 
-pub(super) fn of(context: &Context) -> Vec<Message> {
-    let mut messages = of_shown_fact(context);
-    // If the displayed event has no message to draw, keep showing the last command and its reply.
-    if messages.is_empty() {
-        messages = of_exchange(context);
+/// The requests and replies of the last step.
+pub(super) struct Exchange {
+    pub messages: Vec<Message>,
+    /// The circle in which they go. `messages` then has only its first round.
+    pub circle: Option<Circle>,
+}
+
+impl Exchange {
+    pub fn unless(self, is_hidden: bool) -> Exchange {
+        if is_hidden { Exchange { messages: Vec::new(), circle: None } } else { self }
     }
+}
+
+/// Chooses the messages to draw: those of the moment, or else the last ones of the exchange.
+pub(super) fn visible(
+    context: &Context,
+    of_moment: Vec<Message>,
+    of_exchange: Vec<Message>,
+) -> Vec<Message> {
+    let is_exchange = of_moment.is_empty();
+    let mut messages = if is_exchange { of_exchange } else { of_moment };
     if let Some(viewer) = context.stage.seen_by.map(Party::Node) {
         messages.retain(|message| message.from == viewer || message.to == viewer);
     }
-    messages.drain(..messages.len().saturating_sub(MESSAGES_MAX));
+    if is_exchange {
+        let left_out = messages.drain(..messages.len().saturating_sub(MESSAGES_MAX)).count();
+        messages.iter_mut().for_each(|message| message.hops_left_out = left_out as u32);
+    }
     messages
 }
 
@@ -166,11 +190,19 @@ pub(super) fn command_text(args: &[Bytes]) -> String {
     shortened(&args.iter().take(TEXT_MAX).map(word).collect::<Vec<_>>().join(" "), TEXT_MAX)
 }
 
-/// The requests and replies of the last step.
-fn of_exchange(context: &Context) -> Vec<Message> {
+pub(super) fn of_exchange(context: &Context) -> Exchange {
+    let notes = context.history.exchange();
+    match circle::find(context, notes) {
+        Some((circle, round)) => {
+            Exchange { messages: of_notes(context, round), circle: Some(circle) }
+        }
+        None => Exchange { messages: of_notes(context, notes), circle: None },
+    }
+}
+
+fn of_notes(context: &Context, exchange: &[(usize, &Event)]) -> Vec<Message> {
     let mut messages: Vec<Message> = Vec::new();
     let mut asked: Option<(u16, &[Bytes])> = None;
-    let exchange = context.history.exchange();
     for &(position, event) in &exchange[exchange.len().saturating_sub(NOTES_MAX)..] {
         let EventKind::Client(note) = &event.kind else { continue };
         let client = Party::Client(card_name(context, event.id.owner));
@@ -303,97 +335,4 @@ fn migrated(
     let keys: Vec<Bytes> = hashslot_node::spec_of(args)?.keys_of(args).cloned().collect();
     let ends = (Party::Node(node), Party::Node(target));
     Some(Message::new(position, ends, MessageKind::Keys, Label::verbatim(command_text(&keys))))
-}
-
-fn of_shown_fact(context: &Context) -> Vec<Message> {
-    let history = &context.history;
-    let Some(event) = history.shown() else { return Vec::new() };
-    let EventKind::Fact(fact) = &event.kind else { return Vec::new() };
-    if context.world.now().since(event.at) >= FACT_SHOWN {
-        return Vec::new();
-    }
-    let position = history.until - 1;
-    match &**fact {
-        Fact::ElectionStarted { .. } => vote_requests(context, position, event),
-        Fact::VoteGranted { epoch, .. }
-        | Fact::VoteReceived { epoch, .. }
-        | Fact::ElectionWon { epoch, .. } => votes(context, *epoch),
-        Fact::Alert(alert) if alert.signal == Signal::Vote => {
-            let to =
-                alert.about.map(|addr| Party::Node(context.port_at(endpoint_of(addr), event.at)));
-            let from = context.port_of(event.id.owner).map(Party::Node);
-            let (kind, label) = packets::vote();
-            let pair = from.zip(to).filter(|(from, to)| from != to);
-            Vec::from_iter(pair.map(|ends| Message::new(position, ends, kind, label)))
-        }
-        Fact::Work(Work::ReplicaOverflowed { replica, .. }) => {
-            let to = Party::Node(context.port_at(endpoint_of(*replica), event.at));
-            let (kind, label) = (MessageKind::Replication, message!("buffer full: start again"));
-            let from = context.port_of(event.id.owner).map(Party::Node);
-            Vec::from_iter(from.map(|from| Message::new(position, (from, to), kind, label)))
-        }
-        fact => Vec::from_iter(causing_message(context, position, event, Some(fact))),
-    }
-}
-
-fn between(context: &Context, from: ActorId, to: ActorId) -> Option<(Party, Party)> {
-    Some((Party::Node(context.port_of(from)?), Party::Node(context.port_of(to)?)))
-}
-
-/// Returns a candidate's vote requests to the masters that can vote.
-fn vote_requests(context: &Context, position: usize, started: &Event) -> Vec<Message> {
-    let request = |event: &Event| {
-        let EventKind::Sent { to: Some(to), what: PacketSummary::Bus { kind, .. }, .. } =
-            event.kind
-        else {
-            return None;
-        };
-        let is_voter = !context.world.server(to)?.node.own_slots().is_empty();
-        let is_request = kind == Kind::AuthRequest && event.id.owner == started.id.owner;
-        let (from, to) = between(context, event.id.owner, to).filter(|_| is_voter && is_request)?;
-        let (kind, label) = packets::vote_request();
-        Some(Message::new(position, (from, to), kind, label))
-    };
-    context.history.trace.from(position).take(BROADCAST_MAX).filter_map(request).collect()
-}
-
-/// Returns the votes granted so far in `epoch`.
-fn votes(context: &Context, epoch: u64) -> Vec<Message> {
-    let vote = |&(position, event): &(usize, &Event)| {
-        let EventKind::Fact(fact) = &event.kind else { return None };
-        let Fact::VoteGranted { to, epoch: granted } = **fact else { return None };
-        let from = Party::Node(context.port_of(event.id.owner).filter(|_| granted == epoch)?);
-        let to = Party::Node(context.ports.get(to)?);
-        let (kind, label) = packets::vote();
-        let voter = context.world.server(event.id.owner)?.node.id();
-        let counts_it = |(at, later): &(usize, &Event)| {
-            *at > position
-                && matches!(&later.kind, EventKind::Fact(fact)
-                if matches!(**fact, Fact::VoteReceived { from, .. } if from == voter))
-        };
-        let is_uncounted = !context.history.facts.iter().any(counts_it);
-        Some(Message { is_uncounted, ..Message::new(position, (from, to), kind, label) })
-    };
-    context.history.facts.iter().filter_map(vote).collect()
-}
-
-/// Returns the bus or replication message that caused `event`.
-fn causing_message(
-    context: &Context,
-    position: usize,
-    event: &Event,
-    fact: Option<&Fact>,
-) -> Option<Message> {
-    let trace = context.history.trace;
-    let causes = std::iter::successors(Some(event), |event| trace.find(event.cause?));
-    // For a node's fact, follow only causes with the same timestamp: the message that triggered the
-    // fact arrived at that instant.
-    let mut causes =
-        causes.take(CAUSES_MAX).take_while(|cause| fact.is_none() || cause.at == event.at);
-    causes.find_map(|cause| {
-        let EventKind::Received { from: Some(from), what, .. } = &cause.kind else { return None };
-        let (kind, label) = packets::content(context, what, fact)?;
-        let (from, to) = between(context, *from, cause.id.owner)?;
-        Some(Message::new(position, (from, to), kind, label))
-    })
 }

@@ -5,14 +5,17 @@
 
 mod addresses;
 mod channels;
+mod circle;
 mod clients;
 mod disk;
+mod failover;
 mod history;
 mod journal;
 mod keys;
 mod machines;
 mod memory;
 mod messages;
+mod moment;
 mod moves;
 mod opinions;
 mod packets;
@@ -22,6 +25,8 @@ mod replies;
 mod requests;
 mod shards;
 mod slot_cache;
+mod stream;
+mod suspicions;
 #[cfg(test)]
 mod tests;
 
@@ -29,21 +34,26 @@ use serde::{Deserialize, Serialize};
 
 pub use addresses::{Reach, WrongAddress};
 pub use channels::{Channels, ConsumerGroup};
+pub use circle::Circle;
 pub use clients::{Access, ClientCard, ClientRole, HeldLock, LocalCopy};
 pub use disk::{Disk, File};
+pub use failover::{Failover, Phase};
 pub use hashslot_node::MigrationPhase;
 pub(super) use journal::Journal;
 pub use keys::{KeyChip, KeyFocus, KeyState, Keys, OpenSlot};
 pub use machines::Location;
 pub use memory::Memory;
 pub use messages::{Message, MessageKind, Party, RedirectReply};
+pub use moment::{Change, Claim, Connection, Entry, Moment};
 pub use moves::AtomicMove;
-pub use opinions::{Candidacy, Opinions, Vote};
+pub use opinions::{BLACKLIST_TTL, Candidacy, Opinions, Vote};
 pub use placement::{HashRing, KeyPlacement, PlacedKey};
 pub use replication::{Link, Replication, Resync};
 pub use requests::Requests;
 pub use requests::request_counts;
 pub use slot_cache::MapEntry;
+pub use stream::{Content, Piece, PieceState, Stream, StreamRow};
+pub use suspicions::Suspicion;
 
 use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_message::binary_fields;
@@ -97,9 +107,25 @@ pub struct Scene {
     #[doc(hidden)]
     #[serde(skip)]
     pub fetched_map: Vec<SlotArc>,
+    /// The caption and the marks of the shown event. `messages` has its arrows.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub moment: Option<Moment>,
+    /// The circle of redirects in which the last command is caught.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub circle: Option<Circle>,
+    /// The failover that is under way, or else the one since the last fault.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub failover: Option<Failover>,
+    /// The replication stream of the shard that matters most at present.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub stream: Option<Stream>,
 }
 
-binary_fields!(Scene: shop, empty_machines, fetched_map);
+binary_fields!(Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream);
 
 /// The displayed details of one node, grouped by layer (a topic that the user can show or hide).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -139,9 +165,13 @@ pub struct NodeScene {
     #[doc(hidden)]
     #[serde(skip)]
     pub lag_max: SimDuration,
+    /// The peers that the node waits for, has flagged, or has reports about, sorted by port.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub suspicions: Vec<Suspicion>,
 }
 
-binary_fields!(NodeScene: missing_key, replicas_min, lag_max);
+binary_fields!(NodeScene: missing_key, replicas_min, lag_max, suspicions);
 
 /// The largest cluster for which per-node layers are computed; larger ones have no room to display
 /// them.
@@ -191,19 +221,36 @@ pub fn scene(
     let context = Context { world, stage, ports: Ports::of(world), history };
     let followed = keys::Followed::of(&context, follow);
     let shards = shards::of(&context, moments.journal());
+    let nodes = nodes(&context, &followed);
+    let exchange = messages::of_exchange(&context);
+    let told = moment::of(&context, moments.story(), &nodes, &exchange);
+    let (moment, messages) = match told {
+        Some(told) => (Some(told.moment), told.messages),
+        None => (None, Vec::new()),
+    };
+    // If the moment has no message of its own, the last command and its reply stay in view. They
+    // would only distract from a step of a failover.
+    let exchange = exchange.unless(moment.as_ref().is_some_and(Moment::is_of_failover));
+
+    let mut lost_writes: Vec<usize> = followed.lost.iter().map(|write| write.position).collect();
+    lost_writes.dedup();
     Scene {
         placement: placement::of(&context, moments.journal(), &shards),
+        failover: failover::of(&context, &nodes, &shards),
+        stream: stream::of(&context, &shards, follow, moment.as_ref()),
+        circle: exchange.circle.filter(|_| messages.is_empty()),
+        messages: messages::visible(&context, messages, exchange.messages),
+        moment,
         shards,
-        nodes: nodes(&context, &followed),
+        nodes,
         clients: clients::of(&context),
         focus: keys::focus(&context),
-        messages: messages::of(&context),
         locations: machines::of(&context),
         moves: moves::of(&context),
         fetched_map: slot_cache::fetched(&context, moments.journal()),
         shop: shop::of(world, stage),
         empty_machines: world.placement().vacant().map(ToString::to_string).collect(),
-        lost_writes: followed.lost.iter().map(|write| write.position).collect(),
+        lost_writes,
     }
 }
 
@@ -232,6 +279,7 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             missing_key: keys::missing(context, &subject),
             lag_max: SimDuration::from_secs(server.node.config().min_replicas_max_lag_s),
             replicas_min: server.node.config().min_replicas_to_write,
+            suspicions: suspicions::of(context, &subject),
             keys,
         }
     };

@@ -63,7 +63,7 @@ const RESULT_SHOWN: SimDuration = SimDuration::from_secs(3);
 /// timeout.
 const MANUAL_SHOWN: SimDuration = SimDuration::from_secs(5);
 /// How long CLUSTER FORGET blacklists a node: `CLUSTER_BLACKLIST_TTL` in Redis.
-const BLACKLIST_TTL: SimDuration = SimDuration::from_secs(60);
+pub const BLACKLIST_TTL: SimDuration = SimDuration::from_secs(60);
 
 pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
     let (world, node) = (context.world, &subject.server.node);

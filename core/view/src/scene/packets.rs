@@ -2,7 +2,7 @@
 
 use hashslot_base::NodeId;
 use hashslot_message::{Arg, Message, ToArg, message, plural};
-use hashslot_node::{Fact, Kind};
+use hashslot_node::{Fact, Kind, ReplicaReason};
 use hashslot_sim::event::{PacketSummary, ReplicationPart};
 
 use super::{Context, MessageKind};
@@ -13,6 +13,10 @@ pub(super) fn vote_request() -> (MessageKind, Message) {
 
 pub(super) fn vote() -> (MessageKind, Message) {
     (MessageKind::Vote, message!("vote"))
+}
+
+pub(super) fn update(node: Arg) -> (MessageKind, Message) {
+    (MessageKind::Bus, message!("UPDATE: {node} has these slots", node))
 }
 
 /// Returns the kind and label of the packet that caused `fact`; `None` if it is not shown.
@@ -28,9 +32,7 @@ pub(super) fn content(
         PacketSummary::News(news) if news.kind == Kind::Fail => {
             (MessageKind::Fail, message!("FAIL {node}", node = name(news.about)))
         }
-        PacketSummary::News(news) => {
-            bus(message!("UPDATE: {node} has these slots", node = name(news.about)))
-        }
+        PacketSummary::News(news) => update(name(news.about)),
         PacketSummary::Bus { kind, .. } => match kind {
             Kind::AuthRequest => vote_request(),
             Kind::AuthAck => vote(),
@@ -39,8 +41,18 @@ pub(super) fn content(
             Kind::MfStart => bus(message!("Pause your writes")),
             _ => {
                 let heard = fact.filter(|_| matches!(kind, Kind::Ping | Kind::Pong));
-                let news = heard.and_then(|fact| heartbeat(fact, name));
-                bus(news.unwrap_or_else(|| crate::packet_label(packet)))
+                let packet = crate::packet_label(packet);
+                match heard.and_then(|fact| heartbeat(context, fact, name)) {
+                    Some(news) if matches!(fact, Some(Fact::GossipBlacklisted { .. })) => {
+                        let label = message!("ignored: \u{201c}{news}\u{201d}", news);
+                        (MessageKind::Error, label)
+                    }
+                    Some(news) => (
+                        if is_report(fact) { MessageKind::Report } else { MessageKind::Bus },
+                        message!("{packet}: \u{201c}{news}\u{201d}", packet, news),
+                    ),
+                    None => bus(packet),
+                }
             }
         },
         PacketSummary::Replication { part, offset } => {
@@ -50,17 +62,24 @@ pub(super) fn content(
     })
 }
 
+fn is_report(fact: Option<&Fact>) -> bool {
+    matches!(
+        fact,
+        Some(Fact::ReportAdded { .. } | Fact::FailSet { .. } | Fact::QuorumMissed { .. })
+    )
+}
+
 /// Returns the part of a PING or PONG that caused `fact`.
-fn heartbeat(fact: &Fact, name: impl Fn(NodeId) -> Arg) -> Option<Message> {
+fn heartbeat(context: &Context, fact: &Fact, name: impl Fn(NodeId) -> Arg) -> Option<Message> {
     Some(match *fact {
         Fact::ReportAdded { peer, .. }
         | Fact::FailSet { peer, .. }
         | Fact::FailAssumed { peer }
         | Fact::QuorumMissed { peer, .. } => {
-            message!("gossip: {node} does not answer", node = name(peer))
+            message!("{node} does not answer", node = name(peer))
         }
         Fact::PeerLearned { peer, from: Some(_) } | Fact::GossipBlacklisted { peer, .. } => {
-            message!("gossip: I know {node}", node = name(peer))
+            message!("I know {node}", node = name(peer))
         }
         Fact::SlotsMoved { count: 1, first, epoch, .. } => {
             message!("slot {slot} is mine, epoch {epoch}", slot = first, epoch)
@@ -71,6 +90,11 @@ fn heartbeat(fact: &Fact, name: impl Fn(NodeId) -> Arg) -> Option<Message> {
             "{count} slots are mine, epoch {epoch}",
             epoch
         ),
+        Fact::UpdateSent { to: node, .. }
+        | Fact::BecameReplica { of: node, why: ReplicaReason::SlotsTaken } => {
+            let epoch = context.server(context.ports.get(node)?)?.node.config_epoch();
+            message!("these slots are mine, epoch {epoch}", epoch)
+        }
         Fact::PeerRoleChanged { master: Some(master), .. } => {
             message!("I am a replica of {master}", master = name(master))
         }

@@ -319,10 +319,16 @@ fn story_of_the_failover(lesson: &str) -> Vec<ViewState> {
     let forward = RequestKind::Step { direction: Direction::Forward, filter: Filter::Story };
     loop {
         let next = page.shown(forward.clone());
-        if next.is_present || next.elapsed > over.elapsed {
+        if next.elapsed > over.elapsed {
             return told;
         }
+
+        // The last stop can be the last event of the run.
+        let is_last = next.is_present;
         told.push(next);
+        if is_last {
+            return told;
+        }
     }
 }
 
@@ -335,12 +341,8 @@ fn a_failover_is_a_story_of_half_a_minute_with_six_to_eight_stops() {
             |shown: &&ViewState| shown.passed.is_some_and(|it| it > SimDuration::from_secs(1));
         let silences = told.iter().filter(is_silent).count();
         let seconds = told.len() as f64 * 0.6 + silences as f64 * 0.2;
-        let stops = told.iter().filter(|shown| {
-            let here = shown.now.as_ref().map(|now| now.position);
-            let mut marks = shown.marks.iter();
-            marks.any(|mark| Some(mark.position) == here && mark.moment.is_stop())
-        });
-        let stops = stops.count();
+        let moments = told.iter().filter_map(|shown| shown.scene.moment.as_ref());
+        let stops = moments.filter(|moment| moment.is_decision).count();
         let texts: Vec<&str> = told.iter().filter_map(|s| Some(&*s.now.as_ref()?.text)).collect();
         assert!((10.0..=30.0).contains(&seconds), "{lesson}: {seconds} s, {texts:#?}");
         assert!((6..=8).contains(&stops), "{lesson}: {stops} stops");

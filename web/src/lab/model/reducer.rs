@@ -294,8 +294,11 @@ impl Model {
         let position = |shown: &ViewState| shown.now.as_ref().map(|entry| entry.position);
         let here = position(shown);
         let is_new = self.shown.as_ref().is_none_or(|before| position(before) != here);
+
+        // Steady playback halts at a milestone's own event, which may be no stop of the story.
         let mut marks = shown.marks.iter();
-        is_new && marks.any(|mark| Some(mark.position) == here && mark.moment.is_stop())
+        let is_mark = marks.any(|mark| Some(mark.position) == here && mark.moment.is_stop());
+        is_new && (is_mark || shown.scene.moment.as_ref().is_some_and(|moment| moment.is_decision))
     }
 
     fn hold_for(&self, answer: &ResponseKind) -> Option<Hold> {

@@ -107,6 +107,8 @@ pub fn message(message: &Message) -> Html {
     let locale = locale::current();
     let part = |piece| match piece {
         Piece::Text(text) => Html::from(text),
+        Piece::Arg(_, Arg::Message(inner)) => self::message(inner),
+        Piece::Arg(_, list @ Arg::List(_)) => words(&list.render(locale)),
         Piece::Arg(_, node @ Arg::Node(_)) => {
             html! { <Mention text={node.render(locale)} is_code=false /> }
         }

@@ -196,8 +196,16 @@ fn paint_mark(context: &CanvasRenderingContext2d, kind: SpriteKind, Point { x, y
 
 /// The custom property of `tokens.css` that has a sprite's colour.
 fn colour_token(kind: SpriteKind) -> &'static str {
-    const SHARDS: [&str; 6] =
-        ["--shard-a", "--shard-b", "--shard-c", "--shard-d", "--shard-e", "--shard-f"];
+    const SHARDS: [&str; 8] = [
+        "--shard-a",
+        "--shard-b",
+        "--shard-c",
+        "--shard-d",
+        "--shard-e",
+        "--shard-f",
+        "--shard-g",
+        "--shard-h",
+    ];
     match kind {
         SpriteKind::Customer { outcome: Outcome::TurnedAway, .. } => "--fail",
         SpriteKind::Customer { outcome: Outcome::Unconfirmed, .. } => "--pfail",

@@ -1,5 +1,7 @@
 //! The mesh in the lab. It is fetched for the shown moment, and only while its layer is on.
 
+use std::rc::Rc;
+
 use hashslot_base::SimDuration;
 use hashslot_stage::MeshPicture;
 use hashslot_stage::geometry::Size;
@@ -26,6 +28,8 @@ pub fn is_possible(shown: &ViewState) -> bool {
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub moment: RefreshKey,
+    /// The state whose moment is drawn; `None` while a prediction hides it.
+    pub shown: Option<Rc<ViewState>>,
     pub size: Size,
     pub is_playing: bool,
     pub on_node: Callback<Hit>,
@@ -49,6 +53,7 @@ pub fn MeshStage(props: &Props) -> Html {
 
     let picture = MeshPicture {
         mesh,
+        scene: props.shown.as_ref().map(|shown| &shown.scene),
         size: props.size,
         is_in_lab: true,
         is_message_chosen: opened.is_some(),

@@ -172,7 +172,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let on_select = Callback::from(move |slot| selected.set(Some(slot)));
     let last_slot = offers.as_ref().and_then(|offers| offers.last_slot);
     let snapshot = snapshot(shown);
-    let cover = question.map(|predict| Cover::of(predict, &snapshot));
+    let cover = cover(lesson, shown, props.question);
     let level = offers.as_ref().map(Offers::overlay);
     let speaker = shown.now.as_ref().and_then(|entry| entry.actor.port()).map(|port| port.number());
     let staging = (&lesson.front.staging, layers);
@@ -206,7 +206,8 @@ pub fn StagePanel(props: &Props) -> Html {
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
     let can_mesh = offers.is_none() && mesh::is_possible(shown);
     // A partition is drawn as a line between the columns.
-    let is_mesh = can_mesh && layers.has(Layer::Mesh) && !*is_splitting;
+    let has_curtain = cover.as_ref().is_some_and(|cover| cover.curtain.is_some());
+    let is_mesh = can_mesh && layers.has(Layer::Mesh) && !*is_splitting && !has_curtain;
     let offers_mesh = can_mesh && (initial.has(Layer::Mesh) || Activity::of(shown).is_sandbox());
     let can_move_slots = offers.as_ref().is_some_and(|offers| offers.can_move_slots)
         || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty();
@@ -221,12 +222,14 @@ pub fn StagePanel(props: &Props) -> Html {
             targets::location_at(&click, &shown).into_iter().for_each(|it| on_target.emit(it))
         })
     });
+    let on_link = on_target.filter(|_| !has_curtain);
     let placing = node_drag.on_down.is_some().then_some("placing");
     html! {
         <section class={classes!("stage", shown.stage.seen_by.map(|_| "believed"))}
             aria-label={t!("Stage")} ref={root}>
             if is_mesh {
                 <MeshStage moment={moment(shown)} size={layout.size} {on_node}
+                    shown={cover.is_none().then(|| shown.clone())}
                     is_playing={props.motion != Playback::Paused} />
             } else {
                 <Canvas sky={(*sky).clone()} size={layout.size} />
@@ -235,7 +238,7 @@ pub fn StagePanel(props: &Props) -> Html {
                     onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
                     viewBox={drawing.view_box} role="group" aria-label={drawing.description}
                     onkeydown={on_arrow_key(layout)} onclick={on_ground}>
-                    { for on_target.map(|on_open| targets::links(shown, layout, &on_open)) }
+                    { for on_link.map(|on_open| targets::links(shown, layout, &on_open)) }
                     { handlers.html(drawing.content) }
                 </svg>
             }
@@ -312,6 +315,16 @@ fn real_nodes<'a>(aliases: &'a Aliases, shown: &ViewState) -> Vec<RealNode<'a>> 
         Some(RealNode { port, id: &node.id, address })
     };
     shown.stage.nodes.iter().filter_map(|node| real(node.port)).collect()
+}
+
+/// The cover of the prediction in the block `question`, if one is open.
+pub fn cover(lesson: &Lesson, shown: &ViewState, question: Option<usize>) -> Option<Cover> {
+    let predict = prediction(lesson, question?)?;
+    let hidden = shown.present.saturating_sub(shown.elapsed);
+    Some(match shown.is_caught_up {
+        true => Cover::at_question(predict, &snapshot(shown), hidden),
+        false => Cover::of(predict, &snapshot(shown)),
+    })
 }
 
 fn prediction(lesson: &Lesson, block: usize) -> Option<&Predict> {

@@ -5,10 +5,9 @@ use hashslot_base::SLOT_COUNT;
 use hashslot_lab::level::{LevelState, Ran};
 use hashslot_lesson::format::{Gesture, Move};
 use hashslot_message::Arg;
-use hashslot_view::owner_in;
+use hashslot_view::{owner_in, scene};
 use yew::prelude::*;
 
-use super::explain_redirect;
 use crate::browser::locale::{markup, render, t, tn};
 use crate::lab::ViewState;
 use crate::widgets::console::step::step_line;
@@ -66,7 +65,7 @@ pub fn caption(shown: &ViewState) -> Option<String> {
             "The slots have moved, and took {count} keys along."
         )),
         (false, None) => event,
-        (true, None) => (shown.scene.messages.last().and_then(explain_redirect))
+        (true, None) => (shown.scene.messages.last().and_then(scene::Message::explain_redirect))
             .map(|redirect| render(&redirect))
             .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
             .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))

@@ -5,10 +5,8 @@ mod transport;
 
 use std::rc::Rc;
 
-use hashslot_message::{Arg, Message, message};
-use hashslot_sim::client::Redirect;
-use hashslot_view::scene::{self, MessageKind, Party, RedirectReply};
-use hashslot_view::{EventCategory, EventDescription};
+use hashslot_base::SimDuration;
+use hashslot_message::{Message, message};
 use yew::prelude::*;
 
 use crate::browser::locale::{render, t};
@@ -16,6 +14,7 @@ use crate::lab::client::use_lab_client;
 use crate::lab::model::{Action, Activity, Aliases, Playback, open_incident};
 use crate::lab::{RequestKind, ViewState};
 use crate::widgets::console::step::own_step;
+use crate::widgets::prose::mention;
 use crate::widgets::stage::duration;
 pub use level::caption;
 use transport::Transport;
@@ -31,6 +30,8 @@ pub struct Props {
     pub is_busy: bool,
     /// The progress message while a cluster is forming.
     pub forming: Option<AttrValue>,
+    /// The caption of a prediction's cover; shown instead of the event.
+    pub covered: Option<Message>,
     pub aliases: Aliases,
     pub motion: Playback,
     /// Whether the prompt is on the screen already, and so needs no button.
@@ -40,25 +41,25 @@ pub struct Props {
 #[component]
 pub fn StatusLine(props: &Props) -> Html {
     let client = use_lab_client();
-    let entry = props.shown.as_deref().and_then(sentence);
+    let entry = props.covered.clone().or_else(|| props.shown.as_deref().and_then(sentence));
     let level = props.shown.as_deref().and_then(|shown| match Activity::of(shown) {
         Activity::Level(level) => Some((shown, level)),
         Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => None,
     });
-    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, entry) {
+    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, &entry) {
         // In a level, red is for the trouble of the cluster only.
         (Some(error), ..) if level.is_some() => ("note", error.clone()),
         (Some(error), ..) => ("alarm", error.clone()),
         (None, Some(how_far), ..) => ("note", how_far.clone()),
         (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(entry)) => ("news", render(&entry).into()),
+        (None, None, None, Some(entry)) => ("news", render(entry).into()),
         (None, None, None, None) if !props.aliases.is_empty() => {
             ("quiet", t!("This is a simulated copy of your cluster.").into())
         }
         (None, None, None, None) => ("quiet", t!("Nothing has happened yet.").into()),
     };
     let position = props.shown.as_ref().and_then(|shown| Some(shown.now.as_ref()?.position));
-    let position = position.filter(|_| level.is_none());
+    let position = position.filter(|_| level.is_none() && props.covered.is_none());
     // Nobody waits for the trials of a result card.
     let state = level.and_then(|(_, level)| level.challenge.as_ref());
     let is_busy = props.is_busy && state.is_none_or(|state| state.result.is_none());
@@ -79,10 +80,13 @@ pub fn StatusLine(props: &Props) -> Html {
                 title={level.is_none().then(|| sentence.clone())}>
                 if let Some((shown, level)) = level {
                     { level::says(shown, level) }
+                } else if let Some(entry) = entry.filter(|_| tone == "news") {
+                    { mention::message(&entry) }
                 } else {
                     { sentence }
                 }
             </p>
+            { for props.shown.as_deref().filter(|_| tone == "news").and_then(pace) }
             if is_busy || props.forming.is_some() {
                 if props.forming.is_none() {
                     <span class="busy" role="status">{ t!("Still computing ...") }</span>
@@ -105,52 +109,32 @@ pub fn StatusLine(props: &Props) -> Html {
     }
 }
 
-/// The sentence for the shown event. A redirect is explained rather than quoted.
+/// The caption of the shown moment.
 fn sentence(shown: &ViewState) -> Option<Message> {
     if let Some(open) = open_incident(shown) {
         let since = duration(open.took);
         return Some(message!("{since} since the call. Each command takes one second.", since));
     }
-    let entry = shown.now.as_ref()?;
-    let sent = shown.scene.messages.last().filter(|last| last.position == entry.position);
-    let explained = sent.and_then(|sent| explain_redirect(sent).or_else(|| summary(sent, entry)));
-    Some(explained.unwrap_or_else(|| match &entry.category {
-        EventCategory::Step(line) => own_step(line),
-        _ => entry.status_message(),
-    }))
+    let moment = shown.scene.moment.as_ref()?;
+    Some(moment.step.as_deref().map_or_else(|| moment.caption.clone(), own_step))
 }
 
-/// Explains a message on the stage, if it is a node's redirect.
-pub fn explain_redirect(sent: &scene::Message) -> Option<Message> {
-    let RedirectReply { kind, slot, target } = sent.redirect.as_ref()?;
-    let node = sender(sent)?;
-    Some(match kind {
-        Redirect::Ask => message!(
-            "Slot {slot} is moving, and {node} does not have this key. It says: ask {target}, this \
-             once.",
-            slot,
-            node,
-            target
-        ),
-        Redirect::Moved => message!(
-            "{node} does not serve slot {slot}, so it sends the client to {target}.",
-            node,
-            slot,
-            target
-        ),
-    })
-}
+/// Says how playback has treated the time before the shown moment, since every moment stays on the
+/// screen for about as long.
+fn pace(shown: &ViewState) -> Option<Html> {
+    let (passed, moment) = (shown.passed?, shown.scene.moment.as_ref()?);
+    let is_stepped = matches!(Activity::of(shown), Activity::Lesson) && shown.live.is_none();
+    if !is_stepped || !moment.is_of_cluster || shown.is_caught_up {
+        return None;
+    }
 
-/// Shortens a long reply to its label on the stage. The lesson and the terminal print it in full.
-fn summary(sent: &scene::Message, entry: &EventDescription) -> Option<Message> {
-    const QUOTED_MAX: usize = 100;
-    let node = sender(sent).filter(|_| sent.kind == MessageKind::Reply)?;
-    let is_long = render(entry.sentence.message()).len() > QUOTED_MAX;
-    is_long.then(|| message!("{node} answers: {reply}", node, reply = sent.label))
-}
-
-/// The sender of a message, if it is a node.
-fn sender(sent: &scene::Message) -> Option<Arg> {
-    let Party::Node(port) = sent.from else { return None };
-    Some(Arg::Node(port))
+    let (how, time) = match passed.micros() {
+        _ if moment.age > SimDuration::ZERO => (t!("time runs"), String::new()),
+        micros @ ..10_000 => {
+            (t!("slow motion"), format!("+{}.{} ms", micros / 1_000, micros / 100 % 10))
+        }
+        ..100_000 => (t!("slow motion"), format!("+{} ms", passed.millis())),
+        _ => (t!("skips"), format!("+{}", duration(passed))),
+    };
+    Some(html! { <span id="pace-note" class="pace-note">{ how }{ " " }<b>{ time }</b></span> })
 }

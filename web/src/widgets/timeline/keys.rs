@@ -12,8 +12,8 @@ pub fn move_of(event: &KeyboardEvent, is_still: bool) -> Option<Control> {
     match event.key().as_str() {
         " " if is_for_control(event) => None,
         " " => Some(if is_still { Control::Play } else { Control::Pause }),
-        "." => step(Direction::Forward, Filter::News),
-        "," => step(Direction::Back, Filter::News),
+        "." => step(Direction::Forward, Filter::Story),
+        "," => step(Direction::Back, Filter::Story),
         ">" => step(Direction::Forward, Filter::Moments),
         "<" => step(Direction::Back, Filter::Moments),
         "Home" => Some(Control::Back),

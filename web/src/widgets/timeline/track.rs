@@ -242,8 +242,8 @@ fn on_key(on_move: &Callback<Control>) -> Callback<KeyboardEvent> {
     let on_move = on_move.clone();
     Callback::from(move |event: KeyboardEvent| {
         let (direction, filter) = match event.key().as_str() {
-            "ArrowRight" | "ArrowUp" => (Direction::Forward, Filter::News),
-            "ArrowLeft" | "ArrowDown" => (Direction::Back, Filter::News),
+            "ArrowRight" | "ArrowUp" => (Direction::Forward, Filter::Story),
+            "ArrowLeft" | "ArrowDown" => (Direction::Back, Filter::Story),
             "PageDown" => (Direction::Forward, Filter::Moments),
             "PageUp" => (Direction::Back, Filter::Moments),
             _ => return,

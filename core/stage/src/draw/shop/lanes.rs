@@ -76,7 +76,7 @@ pub fn lanes(sources: &Sources) -> Vec<Lane> {
     lanes
 }
 
-/// The lane from the bar to a node that serves slots of another: a replica, or the target of ASK.
+/// The lane to a node that serves slots of another: a replica, or the target of ASK.
 fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane> {
     let (layout, open) = (sources.layout, &sources.scene.node(node.port)?.keys.open);
     let is_reader = node.role != RoleOnStage::Master && sources.scene.shop.as_ref()?.uses_replicas;
@@ -85,12 +85,26 @@ fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane>
         visit.node == Some(node.port) && (is_reader || is_asked)
     };
     let trunk = lanes.iter().find(|lane| lane.visits.iter().any(|visit| is_here(&visit)))?;
+    let spot = *layout.spots.get(&node.port)?;
+
+    // After ASK, a customer sets out again. A lane from the first node would look as if that one
+    // forwarded the request.
+    let (route, top) = match layout.shop.filter(|_| !is_reader && spot.row == 0) {
+        Some(shop) => {
+            let side = if trunk.route.end().x < spot.area.x_at(0.5) { 0.14 } else { 0.86 };
+            let end = Point::new(spot.area.x_at(side), spot.area.top);
+            let start =
+                Point::new(end.x.clamp(shop.x_at(0.05), shop.x_at(0.95)), trunk.route.at(0.0).y);
+            (Route::from(start).descend(end), shop.bottom)
+        }
+        None => (routes::from_bar(layout, trunk.route.end().x, spot), layout.bar.bottom),
+    };
     Some(Lane {
-        route: routes::from_bar(layout, trunk.route.end().x, *layout.spots.get(&node.port)?),
+        route,
         hue: layout.hue(node.port),
         radius: trunk.radius * 0.75,
         visits: trunk.visits.iter().filter(is_here).copied().collect(),
-        top: layout.bar.bottom,
+        top,
         is_crowded: false,
         is_blocked: false,
     })

@@ -1,4 +1,4 @@
-//! Filters the events of `redis-cli --cluster` for the timeline's condensed (`Story`) detail level.
+//! Filters the events of `redis-cli --cluster` for the story.
 //!
 //! A reshard sends tens of thousands of commands. Only the first command of each kind is kept,
 //! which is enough to show how one slot moves.
