@@ -17,6 +17,7 @@ mod lab;
 mod lesson;
 mod live_figures;
 mod mesh;
+mod moments;
 mod nodes_conf;
 mod readable;
 mod redis_cli;

@@ -70,6 +70,38 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
 }
 
 #[tokio::test]
+async fn a_failover_is_stepped_through_back_and_forth() {
+    let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
+    let source = lesson_of("$ kill 7001\n$ run 30s");
+    page.drop_file("dies.md", &source.replace("cluster:", "layers: opinions\ncluster:")).await;
+    page.wait_for_text(".blocks", "kill 7001").await;
+    play_until(&page, "end").await;
+
+    let step_until = async |key: &str, words: &str| {
+        for _ in 0..30 {
+            page.press(key).await;
+            page.settle().await;
+            let says = page.evaluate("return document.querySelector('#says').textContent;").await;
+            if says.as_str().unwrap().contains(words) {
+                return;
+            }
+        }
+        panic!("no step says {words:?}");
+    };
+
+    step_until(",", "No PONG comes").await;
+    page.wait_for_text("#stage .node.acting .changed", "7001 is silent").await;
+    page.find("#stage .silence[data-to='7001']").await;
+
+    step_until(".", "It marks 7001 as FAIL").await;
+    page.wait_for_text("#stage .node.acting", "2 of 3 masters").await;
+    page.screenshot("a-majority").await;
+
+    step_until(".", "is now master").await;
+    page.wait_for_text("#stage .phases", "7004 is master after").await;
+}
+
+#[tokio::test]
 async fn a_layer_is_switched_off_and_on() {
     let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
     page.click("#view summary").await;
