@@ -38,7 +38,7 @@ fn frame(player: &mut FigurePlayer) -> Frame {
 
 #[test]
 fn the_claims_of_the_front_page_hold_at_every_position() {
-    assert_eq!(Article::front_figures().len(), 7);
+    assert_eq!(Article::front_figures().len(), 9);
     let mistakes = figure_mistakes(&Article::front().lesson);
     assert!(mistakes.is_empty(), "{}", render_all(&mistakes, Colour::Plain));
 }
