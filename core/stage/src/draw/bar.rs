@@ -308,5 +308,5 @@ fn key_pin(sources: &Sources, focus: &KeyFocus) -> Pin {
         }
         _ => message!("{key} is in slot {slot}", key, slot),
     };
-    (slot, [long, message!("{hashed}: {slot}", hashed, slot)])
+    (slot, [long, message!("{hashed}: slot {slot}", hashed, slot)])
 }

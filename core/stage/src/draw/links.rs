@@ -26,7 +26,9 @@ pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (
         let route = routes::replication(layout, from, to);
         let state = LinkState::of(sources, node);
         let tone = state.as_ref().map_or(Tone::Plain, |state| state.tone);
-        let is_unknown = sources.observed_node(node.port).is_some_and(|node| node.link.is_none());
+        // A solid arrow would say that a covered link is in sync.
+        let is_unknown = sources.observed_node(node.port).is_some_and(|node| node.link.is_none())
+            || tone == Tone::Plain && LinkState::is_covered(sources, node);
         let size = layout.metrics.font - 0.5;
         let mut place = |label: &Message, must_be_clear: bool| {
             let label = sources.render(label);

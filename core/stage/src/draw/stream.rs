@@ -3,7 +3,7 @@
 use hashslot_base::Layer;
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::ProcessStatus;
-use hashslot_view::scene::{Content, MessageKind, Piece, PieceState, Stream, StreamRow};
+use hashslot_view::scene::{Content, Link, MessageKind, Piece, PieceState, Stream, StreamRow};
 
 use super::messages;
 use super::pen::Pen;
@@ -105,7 +105,11 @@ pub fn strip(sources: &Sources) -> Option<(Element, Rect)> {
     };
     let heading = grid.inner.row(0.0, grid.size);
     let title_end = heading.left + pen.width(&title, Font::Bold, grid.size) + 2.0 * grid.size;
-    let rows = stream.rows.iter().enumerate().map(|(index, one)| row(sources, &grid, index, one));
+
+    // Before the first write, no shard is the subject, so the strip names none.
+    let is_empty = stream.rows.iter().all(|row| row.pieces.is_empty());
+    let rows = stream.rows.iter().filter(|_| !is_empty).enumerate();
+    let rows = rows.map(|(index, one)| row(sources, &grid, index, one));
 
     let footing = Rect { top: grid.inner.bottom - grid.size, left: grid.cells.left, ..grid.inner };
     let note = note(sources, stream)
@@ -292,7 +296,10 @@ pub fn packets(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Marku
     };
 
     let mut packets = Vec::new();
-    for row in &stream.rows[1..] {
+    let is_up = |row: &&StreamRow| {
+        sources.scene.node(row.port).is_some_and(|node| node.replication.link != Some(Link::Down))
+    };
+    for row in stream.rows[1..].iter().filter(is_up) {
         let spots = layout.spots.get(&stream.rows[0].port).zip(layout.spots.get(&row.port));
         // The link to a lower replica runs through a narrow gutter.
         let is_near = |(from, to): &(&Placement, &Placement)| to.row <= from.row + 1;

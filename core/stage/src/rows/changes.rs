@@ -1,12 +1,12 @@
 //! The rows that the moment has changed on the card of a node that acts.
 
-use hashslot_base::{Slot, SlotRange};
+use hashslot_base::{SimDuration, Slot, SlotRange};
 use hashslot_message::{Arg, message, plural};
-use hashslot_node::Health;
+use hashslot_node::{Health, VoteRefused};
 use hashslot_view::NodeOnStage;
 use hashslot_view::scene::{Candidacy, Change, Claim, Connection, Entry, NodeScene};
 
-use super::{Row, Tone, known_nodes, node_name, opinions, suspicions, verbatim};
+use super::{Row, Tone, known_nodes, node_name, opinions, suspicions, time, verbatim};
 use crate::Sources;
 use crate::units::slots_name;
 
@@ -23,9 +23,10 @@ fn of(sources: &Sources, node: &NodeOnStage, scene: &NodeScene, change: &Change)
         }
         Change::Owner { winner, loser: Some(loser), .. } => return duel(winner, loser),
         Change::Election => return election(node, scene),
+        Change::Refusal(why) => return refusal(node, scene, why),
+        Change::Connection { peer, state } => return connection(peer, state),
 
         Change::Owner { slots, winner, loser: None } => owner(slots, winner),
-        Change::Connection { peer, state } => connection(peer, state),
         Change::Entry { peer, state } => entry(scene, peer, state),
         Change::Role { peer, master } => {
             let role = match master.map(Arg::Node) {
@@ -87,14 +88,36 @@ fn election(node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     rows
 }
 
-fn connection(peer: u16, state: Connection) -> Row {
-    let state = match state {
-        Connection::Lost => message!(context "a connection": "lost"),
-        Connection::Refused => message!(context "a connection": "refused"),
-        Connection::Dropped => message!(context "a connection": "dropped"),
+fn refusal(node: &NodeOnStage, scene: &NodeScene, why: VoteRefused) -> Vec<Row> {
+    let reason = match why {
+        VoteRefused::NoSlots => message!("it has no slots"),
+        VoteRefused::JustStarted => message!("it has just started"),
+        VoteRefused::OldEpoch { .. } => message!("the epoch is old"),
+        VoteRefused::AlreadyVoted { .. } => message!("one vote per epoch"),
+        VoteRefused::IsMaster => message!("a master has asked"),
+        VoteRefused::UnknownMaster => message!("unknown master"),
+        VoteRefused::MasterUp { .. } => message!("the master is not FAIL"),
+        VoteRefused::VotedRecently { .. } => message!("it has just voted"),
+        VoteRefused::SlotEpoch { .. } => message!("the slots have a newer owner"),
+    };
+    let vote = scene.opinions.vote.map(|vote| opinions::vote(vote, node.slots.is_empty()));
+    vote.map(Row::changed).into_iter().chain([Row::plain(1, reason)]).collect()
+}
+
+fn connection(peer: u16, state: Connection) -> Vec<Row> {
+    let (state, silent_ms) = match state {
+        Connection::Lost => (message!(context "a connection": "lost"), None),
+        Connection::Refused => (message!(context "a connection": "refused"), None),
+        Connection::Dropped(ms) => (message!(context "a connection": "dropped"), Some(ms)),
     };
     let name = message!("connection to {peer}", peer = Arg::Node(peer));
-    Row::pair(0, name, state).or(node_name(peer)).toned(Tone::Warn)
+    let row = Row::pair(0, name, state).or(node_name(peer)).toned(Tone::Warn).changed();
+
+    let silence = silent_ms.map(|ms| {
+        let row = Row::pair(1, message!("nothing heard for"), time(SimDuration::from_millis(ms)));
+        row.or(message!("silent"))
+    });
+    [row].into_iter().chain(silence).collect()
 }
 
 fn entry(scene: &NodeScene, peer: u16, state: Entry) -> Row {

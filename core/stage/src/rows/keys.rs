@@ -35,7 +35,13 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     }
     let hidden = cover.map_or(&[][..], |cover| &cover.keys);
     let is_shown = |chip: &&KeyChip| {
-        !hidden.contains(&chip.name) && (sources.cover.is_none() || chip.state != KeyState::Lost)
+        // That another key was evicted says that the one in question was not.
+        let is_telling = match chip.state {
+            KeyState::Lost => sources.cover.is_some(),
+            KeyState::Evicted => cover.is_some(),
+            _ => false,
+        };
+        !hidden.contains(&chip.name) && !is_telling
     };
     let mut chips: Vec<(usize, &KeyChip)> =
         scene.keys.chips.iter().filter(is_shown).enumerate().collect();

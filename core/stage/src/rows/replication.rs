@@ -24,6 +24,11 @@ pub struct LinkState {
 }
 
 impl LinkState {
+    /// Whether the lag would answer a prediction of a key's value, or of the reply to WAIT.
+    pub fn is_covered(sources: &Sources, node: &NodeOnStage) -> bool {
+        sources.cover_of(node.port).is_some() || sources.cover.is_some_and(|it| it.hides_links)
+    }
+
     /// Returns the state of the master link of `node`; `None` for a non-replica or an unknown link.
     pub fn of(sources: &Sources, node: &NodeOnStage) -> Option<LinkState> {
         let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
@@ -33,9 +38,7 @@ impl LinkState {
         let replication = &sources.scene.node(node.port)?.replication;
         let cuts = |fault: &Fault| fault.is_cut && (fault.from, fault.to) == (master, node.port);
         let is_cut = sources.stage.faults.iter().any(cuts) && sources.stage.seen_by.is_none();
-        // Hide the lag while the learner is asked to predict a key's value or the reply to WAIT.
-        let is_covered = sources.cover_of(node.port).is_some()
-            || sources.cover.is_some_and(|cover| cover.hides_links);
+        let is_covered = LinkState::is_covered(sources, node);
         let is_orphan = sources.node(master).is_some_and(|node| node.truth == ProcessStatus::Gone);
         let down = || (message!("link down"), message!(context "link": "down"), Tone::Bad);
         let (label, word, tone) = match (replication.link?, replication.resync) {

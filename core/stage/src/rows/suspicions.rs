@@ -160,7 +160,7 @@ fn count(rank: u8, suspicion: &Suspicion) -> Row {
     let (have, masters) = (suspicion.count(), suspicion.masters);
     let name = plural!(masters, "{have} of {count} master", "{have} of {count} masters", have);
     let (verdict, tone) = match (suspicion.has_majority(), suspicion.flag) {
-        (false, _) => (message!("not enough"), Tone::Warn),
+        (false, _) => (message!("needs {needed}", needed = masters / 2 + 1), Tone::Warn),
         (true, Opinion::Fail) => (message!("a majority"), Tone::Bad),
         // Redis 7.0 compares the count only when a report arrives, and only after its own PFAIL.
         (true, Opinion::Pfail) => (message!("awaits gossip"), Tone::Warn),

@@ -39,7 +39,7 @@ pub struct Message {
     #[doc(hidden)]
     #[serde(skip)]
     pub redirect: Option<RedirectReply>,
-    /// Whether it is a vote that its candidate has not counted yet.
+    /// Whether it is still on its way: a write, or a vote that its candidate has not counted yet.
     #[doc(hidden)]
     #[serde(skip)]
     pub is_uncounted: bool,

@@ -73,7 +73,11 @@ pub(super) fn of_write(context: &Context, position: usize, shown: &Event) -> Vec
 
         let write = context.history.calls.iter().rfind(|call| call.is_write)?;
         let label = Label::verbatim(command_text(write.args));
-        Some(Message::new(position, between(context, from, to)?, MessageKind::Replication, label))
+        let message =
+            Message::new(position, between(context, from, to)?, MessageKind::Replication, label);
+
+        // A write that has only been sent may never arrive.
+        Some(Message { is_uncounted: from == event.id.owner, ..message })
     };
 
     // A replica can get several packets at once, after a cut.

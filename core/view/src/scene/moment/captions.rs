@@ -5,7 +5,7 @@
 
 use hashslot_base::Port;
 use hashslot_message::{Arg, Message, message};
-use hashslot_node::{Fact, Health, StateHeld, StateReason};
+use hashslot_node::{Fact, Health, StateHeld, StateReason, UpdateIgnored};
 use hashslot_sim::client::Redirect;
 
 use super::{Change, Sources, Told};
@@ -83,6 +83,11 @@ fn of_one(sources: &Sources, fact: &Fact, node: Port, told: &Told) -> Option<Mes
         Fact::FailAssumed { peer } => {
             message!("{node} marks {peer} as FAIL: it has no address.", node, peer = name(peer))
         }
+        Fact::UpdateIgnored { about, why: UpdateIgnored::NotNewer { .. } } => message!(
+            "{node} ignores an UPDATE about {peer}: its epoch is no news.",
+            node,
+            peer = name(about)
+        ),
         // A new node has never served, so it cannot serve "again".
         Fact::StateHeld { why: StateHeld::Rejoin, .. } => {
             message!("{node} now reaches enough masters, and waits before it serves.", node)

@@ -1,7 +1,7 @@
 //! The part of a node's state that a fact has changed, or has left as it is for a reason.
 
 use hashslot_base::{NodeId, Slot};
-use hashslot_node::{Fact, Opinion};
+use hashslot_node::{Fact, Opinion, VoteRefused};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::event::Event;
 use serde::{Deserialize, Serialize};
@@ -35,6 +35,8 @@ pub enum Change {
     Election,
     /// The node's vote.
     Vote,
+    /// The reason for which the node has not voted.
+    Refusal(VoteRefused),
     /// The node's replication link, or its offset.
     Stream,
 }
@@ -55,8 +57,8 @@ pub enum Connection {
     Lost,
     /// Nobody listens.
     Refused,
-    /// The node has closed it after a silence.
-    Dropped,
+    /// The node has closed it after a silence of this many milliseconds.
+    Dropped(u64),
 }
 
 /// The state of an entry in a node's table.
@@ -109,7 +111,7 @@ fn of_fact(context: &Context, event: &Event, fact: &Fact) -> Option<Change> {
         Fact::LinkRefused { peer } | Fact::AddressRefused { peer, .. } => {
             connection(peer, Connection::Refused)
         }
-        Fact::LinkDropped { peer, .. } => connection(peer, Connection::Dropped),
+        Fact::LinkDropped { peer, silent_ms } => connection(peer, Connection::Dropped(silent_ms)),
 
         Fact::HandshakeStarted { with } => entry(port_at(with), Entry::Handshake),
         Fact::HandshakeExpired { with } | Fact::HandshakeRefused { with } => {
@@ -145,7 +147,8 @@ fn of_fact(context: &Context, event: &Event, fact: &Fact) -> Option<Change> {
         | Fact::ElectionWon { .. }
         | Fact::ElectionExpired { .. }
         | Fact::BecameMaster { .. } => Some(Change::Election),
-        Fact::VoteGranted { .. } | Fact::VoteRefused { .. } => Some(Change::Vote),
+        Fact::VoteGranted { .. } => Some(Change::Vote),
+        Fact::VoteRefused { why, .. } => Some(Change::Refusal(why)),
 
         Fact::FullSyncStarted { .. }
         | Fact::PartialSyncGranted { .. }
