@@ -70,8 +70,15 @@ impl NodeCard {
         let (metrics, truth) = (sources.layout.metrics, sources.truth_of(node));
         let all = rows::of_node(sources, node).into_iter().map(|row| row.render(sources.locale));
         let all: Vec<RenderedRow> = all.collect();
-        // A card grows rather than hide the row that the caption speaks of, or a cover.
-        let least = usize::from(all.iter().any(|row| row.is_changed || row.kind == Kind::Covered));
+
+        // A card grows rather than hide the row that the caption speaks of, or a cover, unless
+        // another card is in the way.
+        let grown = Rect { bottom: spot.area.top + metrics.height(1), ..spot.area };
+        let mut others = sources.layout.spots.iter().filter(|(port, _)| **port != node.port);
+        let can_grow = !is_tile && others.all(|(_, other)| !other.area.overlaps(grown));
+        let is_needed = all.iter().any(|row| row.is_changed || row.kind == Kind::Covered);
+        let least = usize::from(can_grow && is_needed);
+
         let room = if is_tile { 0 } else { metrics.rows(spot.area.height()).max(least) };
         let mut rows = rows::most_important(&all, room);
         let unseen = rows::mark_hidden_keys(sources, &all, &mut rows, node.keys);
@@ -118,14 +125,15 @@ impl NodeCard {
             is_tile,
             metrics,
         };
-        if sources.has_curtain() { card.covered(sources) } else { card }
+        if sources.has_curtain() { card.covered(sources, can_grow) } else { card }
     }
 
     /// Leaves only the title of the card.
-    fn covered(self, sources: &Sources) -> NodeCard {
+    fn covered(self, sources: &Sources, has_room: bool) -> NodeCard {
         let row = Row::covered(message!("its state")).render(sources.locale);
-        let rows = if self.is_tile { Vec::new() } else { vec![row] };
-        let height = if self.is_tile { self.area.height() } else { self.metrics.height(1) };
+        let rows = Vec::from_iter(has_room.then_some(row));
+        let height =
+            if self.is_tile { self.area.height() } else { self.metrics.height(rows.len()) };
         let description =
             message!("{node} is covered until you answer.", node = Arg::Node(self.port));
         NodeCard {

@@ -264,7 +264,7 @@ mod tests {
         let (snapshot, front) = (run.snapshot(), &run.lesson.front);
         let needs = LessonNeeds { has_client_rows: true, ..LessonNeeds::default() };
         let layers = Layer::ALL.into_iter().filter(|&layer| layer != Layer::Shop).collect();
-        let size = Size { width: 1020.0, height: 800.0 };
+        let size = Size { width: 1020.0, height: 730.0 };
         let layout = LayoutPlan::of(&snapshot, &front.cluster, needs, layers).layout(size);
         let sources =
             Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &Monospace);
@@ -277,10 +277,11 @@ mod tests {
             ["$ workload 50/s keys 100", "$ run 2s", "$ kill 7000", "$ run until 7004 is master"];
         let lane = |lines: &[&str]| {
             let layout = picture(lines, None).layout;
-            layout.area(7005).unwrap().top - layout.area(7001).unwrap().bottom
+            let gap = layout.area(7005).unwrap().top - layout.area(7001).unwrap().bottom;
+            gap / layout.metrics.pitch
         };
         let (before, during) = (lane(&lines[..2]), lane(&lines));
-        assert!(before < 70.0 && during >= 100.0, "{before} {during}");
+        assert!(before < 2.6 && during > 3.6, "{before} and {during} rows");
     }
 
     #[test]

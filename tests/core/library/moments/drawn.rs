@@ -6,7 +6,7 @@ use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::sim::Session;
 use hashslot_lesson::format::{Block, Lesson, Predict};
 use hashslot_message::English;
-use hashslot_stage::geometry::Size;
+use hashslot_stage::geometry::{Rect, Size};
 use hashslot_stage::markup::{Attribute, Element};
 use hashslot_stage::{
     Cover, EstimatedWidths, LayoutPlan, Markup, MeshPicture, Picture, Snapshot, Sources,
@@ -122,6 +122,16 @@ impl Viewer {
             ..Sources::new(&snapshot, staging, &layout, &English, &EstimatedWidths)
         };
         Part::root(&Picture::of(&sources).draw(&sources).content)
+    }
+
+    pub fn card_areas(&self, size: Size) -> Vec<Rect> {
+        let area = |card: &Part| {
+            let corner = card.get(Attribute::Transform).split(['(', ' ', ')']);
+            let corner: Vec<f64> = corner.filter_map(|word| word.parse().ok()).collect();
+            let extent = |name| card.all("frame")[0].get(name).parse().unwrap();
+            Rect::at(corner[0], corner[1], extent(Attribute::Width), extent(Attribute::Height))
+        };
+        self.draw(size, None).all("node").into_iter().map(area).collect()
     }
 
     /// Draws the mesh, if the lesson begins with it.

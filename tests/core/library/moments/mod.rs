@@ -9,6 +9,7 @@ use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_core::node::Fact;
 use hashslot_core::sim::event::EventKind;
 use hashslot_core_tests::{random_steps, seeds};
+use hashslot_stage::geometry::Size;
 use hashslot_stage::markup::Attribute;
 use hashslot_view::scene::{Link, Party, PieceState};
 use hashslot_view::{Actor, Direction, ProcessStatus};
@@ -37,6 +38,7 @@ fn check(viewer: &mut Viewer) -> bool {
         assert!(named.is_none_or(|text| drawn.contains(&&**text)), "{}", viewer.caption());
     }
 
+    check_room(viewer);
     let pictures = [DESKTOP, PHONE].map(|size| viewer.draw(size, None));
     for picture in &pictures {
         check_marks(viewer, picture);
@@ -77,13 +79,23 @@ fn check_marks(viewer: &Viewer, picture: &Part) {
     }
 }
 
+/// On a stage that is too low for any row, the row of the moment does not cover the next card.
+fn check_room(viewer: &Viewer) {
+    let areas = viewer.card_areas(Size { height: 200.0, ..PHONE });
+    for (index, area) in areas.iter().enumerate() {
+        assert!(!areas[..index].iter().any(|other| other.overlaps(*area)), "{}", viewer.caption());
+    }
+}
+
 fn check_rows(viewer: &Viewer, picture: &Part) {
     for (port, change) in viewer.shown.scene.moment.iter().flat_map(|moment| &moment.changes) {
         let card = picture.card(*port);
-        // A tile has no rows.
+        // A tile has no rows, and in a larger cluster a card may have the next one right below it.
         let has_row = card.all("changed").iter().any(|row| !row.text().is_empty());
         let is_tile = card.all("frame")[0].is("head");
-        assert!(has_row || is_tile, "{port} lacks {change:?}: {}", viewer.caption());
+        let is_hemmed_in = viewer.shown.ports.len() > 6;
+        let has_no_room = is_tile || is_hemmed_in && card.all("row").is_empty();
+        assert!(has_row || has_no_room, "{port} lacks {change:?}: {}", viewer.caption());
     }
 }
 
