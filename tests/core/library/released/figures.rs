@@ -109,7 +109,12 @@ fn last_step(fragment: &str) -> Option<String> {
     let released = article.released();
     let version = released.iter().find(|version| version.link_checksum() == moment.checksum);
     // As in the lab: a text that has not changed since its release is the current one.
-    let steps = steps_of(&version.unwrap_or(article).lesson);
+    let steps = match moment.released_lesson() {
+        Some(old) if moment.page.collection == Collection::Lessons => {
+            steps_of(&Lesson::parse("old.md", old.source).unwrap())
+        }
+        _ => steps_of(&version.unwrap_or(article).lesson),
+    };
     steps.get(..moment.steps).expect(fragment).last().cloned()
 }
 
