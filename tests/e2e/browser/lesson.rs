@@ -149,11 +149,11 @@ async fn back_and_forth(page: &Page) {
     page.press(">").await;
     page.wait_for_text("#says", "$ kill 7001").await;
     page.press(".").await;
-    page.wait_for_text("#says", "The process of 7001 is killed.").await;
+    page.wait_for_text("#says", "lose their connections to 7001.").await;
     page.press(",").await;
     page.wait_for_text("#says", "$ kill 7001").await;
     page.press(" ").await;
-    page.tick_until_text("#says", "loses its connection to 7001").await;
+    page.tick_until_text("#says", "lose their connections to 7001").await;
     page.click("#play").await;
     page.find("#play[aria-label^=Play]").await;
     to_present(page).await;

@@ -27,7 +27,7 @@ async fn one_press_plays_an_election_vote_by_vote_before_its_output_appears() {
         page.find("#primary.skip").await;
         page.tick().await;
     }
-    for said in ["asks every master", "7000 votes for 7004", "7002 votes for 7004", "wins"] {
+    for said in ["asks every master", "7000 and 7002 vote for 7004", "1 so far, 2 needed"] {
         assert!(story.contains(said), "{said} in {story}");
     }
     page.assert_clean().await;

@@ -18,8 +18,8 @@ async fn assert_lab_works(page: &Page) {
     page.wait_for_text("#primary", "ZADD scores").await;
     page.use_manual_clock().await;
     page.click("#primary").await;
-    page.tick_until_text("#says", "sends the client to 7002").await;
-    page.tick_until_text(".transcript .output", "Redirected to slot [15629]").await;
+    page.tick_until_text("#says", "asks 7002: ZADD scores").await;
+    page.tick_until_text(".transcript .output", "(integer) 6").await;
     page.assert_clean().await;
 }
 

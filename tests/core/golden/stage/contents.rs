@@ -236,7 +236,8 @@ fn nodes_keep_their_names_on_a_low_stage() {
 fn a_card_counts_the_keys_that_do_not_fit() {
     let lines = ["$ client ann aware via 7000", "ann> MSET {a}1 x {a}2 x {a}3 x", "$ run 1s"];
     let run = Run::of("layers: keys, clients", &lines);
-    assert_eq!((run.count("data-ref=\"key {a}"), run.count(">+1 key<")), (5, 1));
+    // A phone has no room for "+1 key", so the last key is drawn as a stack.
+    assert_eq!((run.count("data-ref=\"key {a}"), run.count("\"stacked\"")), (5, 1));
 }
 
 fn a_full_node_names_only_its_limit() {
