@@ -5,6 +5,7 @@ use hashslot_core::lesson::{Block, Goal, Lesson, RunnerRequest};
 use hashslot_core::sim::step::Step;
 use hashslot_core::view::ProcessStatus;
 use hashslot_core_tests::test_lab::{TestLab, has_done};
+use hashslot_lesson::format::Move;
 
 fn is_at_goal(shown: &ViewState) -> bool {
     matches!(shown.lesson.ask, RunnerRequest::Goal { .. })
@@ -33,14 +34,15 @@ fn at_the_election() -> TestLab {
     page
 }
 
-/// Takes the steps of the solution without its waits. If it begins with one, time passes once.
+/// Takes the moves of the solution without its waits. If it begins with one, time passes once.
 fn solve(page: &mut TestLab, goal: &Goal) -> ViewState {
     let mut shown = page.present();
-    for (index, written) in goal.solution.iter().enumerate() {
-        match &written.step {
-            Step::Run(_) | Step::RunUntil { .. } if index > 0 => continue,
-            Step::Run(_) | Step::RunUntil { .. } => page.shown(RequestKind::PlayOn),
-            step => page.shown(RequestKind::Do { line: step.to_string() }),
+    for (index, written) in goal.moves.iter().enumerate() {
+        let is_wait = matches!(written.what, Move::Step(Step::Run(_) | Step::RunUntil { .. }));
+        match is_wait {
+            true if index > 0 => continue,
+            true => page.shown(RequestKind::PlayOn),
+            false => page.shown(RequestKind::Do { line: written.what.to_string() }),
         };
         shown = page.present();
         assert!(!shown.lesson.is_out_of_steps || is_reached(&shown), "line {}", written.line);
