@@ -138,11 +138,12 @@ impl Marks {
             let (port, at) = (context.port_of(event.id.owner), event.at);
             match (&event.kind, fact_of(event)) {
                 // Once it is FAIL, a master that returns may still be replaced.
-                (EventKind::Life(Lifecycle::Started | Lifecycle::Resumed), _) => {
-                    if port == Some(master) && marks.failed.is_none() {
-                        marks = Marks::default();
-                    }
+                (EventKind::Life(Lifecycle::Started | Lifecycle::Resumed), _)
+                    if port == Some(master) && marks.failed.is_none() =>
+                {
+                    marks = Marks::default();
                 }
+                (EventKind::Life(Lifecycle::Started | Lifecycle::Resumed), _) => {}
                 (EventKind::Life(_), _) if port == Some(master) && marks.suspected.is_none() => {
                     marks.stopped.get_or_insert(at);
                 }
@@ -160,10 +161,10 @@ impl Marks {
                 {
                     marks.asked.get_or_insert(at);
                 }
-                (_, Some(&Fact::PfailCleared { peer })) if marks.failed.is_none() => {
-                    if is_master(peer) {
-                        marks = Marks::default();
-                    }
+                (_, Some(&Fact::PfailCleared { peer }))
+                    if marks.failed.is_none() && is_master(peer) =>
+                {
+                    marks = Marks::default();
                 }
                 (
                     _,

@@ -1,4 +1,4 @@
-//! What one sees of each topic when stepping through a run.
+//! The pictures of each topic when stepping through a run.
 
 use std::collections::BTreeSet;
 
