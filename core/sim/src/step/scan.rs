@@ -47,6 +47,30 @@ impl Scan {
         Ok(word)
     }
 
+    /// Makes a word of each of `signs` that is glued to a remaining word, as in `7000<->7001`. Of
+    /// two signs that overlap, the first in `signs` counts.
+    pub fn separate(&mut self, signs: &[&str]) {
+        for word in self.words.split_off(self.next) {
+            let text = String::from_utf8_lossy(&word.bytes).into_owned();
+            // The columns of a quoted word cannot be counted off.
+            if !text.is_ascii() || text.len() != word.length {
+                self.words.push(word);
+                continue;
+            }
+
+            let mut start = 0;
+            while start < text.len() {
+                let rest = &text[start..];
+                let sign = signs.iter().find(|sign| rest.starts_with(**sign));
+                let next_sign = || signs.iter().filter_map(|sign| rest.find(sign)).min();
+                let length = sign.map(|sign| sign.len()).or_else(next_sign).unwrap_or(rest.len());
+                let bytes = word.bytes.slice(start..start + length);
+                self.words.push(Word { bytes, column: word.column + start, length });
+                start += length;
+            }
+        }
+    }
+
     /// Consumes all remaining words.
     pub fn rest(&mut self) -> Vec<Bytes> {
         let first = std::mem::replace(&mut self.next, self.words.len());

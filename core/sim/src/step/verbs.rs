@@ -197,7 +197,7 @@ fn upgrade(scan: &mut Scan) -> Result<Line, TextError> {
 
 fn verb_help(found: &str) -> String {
     let names = || VERBS.iter().map(|verb| verb.name);
-    match nearest(found, names()) {
+    match nearest(&found.to_lowercase(), names()) {
         Some(near) => format!("did you mean `{near}`?"),
         None => format!("the verbs are: {}", names().collect::<Vec<_>>().join(", ")),
     }
@@ -252,6 +252,7 @@ pub(super) fn link<T: Copy + PartialEq + Display>(
     scan: &mut Scan,
     read: fn(&mut Scan) -> Result<T, TextError>,
 ) -> Result<(T, T, PathDirection), TextError> {
+    scan.separate(&["<->", "->"]);
     let from = read(scan)?;
     let way =
         WAYS.iter().find(|(arrow, _)| scan.eat(arrow)).map_or(PathDirection::BothWays, |row| row.1);
@@ -282,6 +283,7 @@ fn heal(scan: &mut Scan) -> Result<Line, TextError> {
 }
 
 fn partition(scan: &mut Scan) -> Result<Line, TextError> {
+    scan.separate(&["|"]);
     let mut groups: Vec<Vec<Port>> = vec![vec![scan.port()?]];
     while !scan.is_at_end() {
         if scan.eat("|") {
