@@ -60,7 +60,7 @@ impl Cover {
     /// The cover for the latest instant that the lesson may show. `hidden` is the time from there
     /// to the question.
     pub fn at_question(predict: &Predict, snapshot: &Snapshot, hidden: SimDuration) -> Cover {
-        let curtain = predict.asks_for_state().then_some(hidden);
+        let curtain = predict.needs_curtain().then_some(hidden);
         Cover { curtain, ..Cover::of(predict, snapshot) }
     }
 

@@ -33,6 +33,9 @@ pub struct Predict {
     pub step: Step,
     /// The possible answers.
     pub options: Vec<Choice>,
+    /// Whether the author has written `cover: picture`.
+    #[serde(default)]
+    pub covers_picture: bool,
 }
 
 /// An option of a prediction.
@@ -49,6 +52,11 @@ pub struct Choice {
 }
 
 impl Predict {
+    /// Whether the whole stage must be covered while the question is open.
+    pub fn needs_curtain(&self) -> bool {
+        self.covers_picture || self.asks_for_state()
+    }
+
     /// Whether the step queries a role, the replication link or the cluster state, all of which the
     /// stage displays.
     pub fn asks_for_state(&self) -> bool {
@@ -94,6 +102,7 @@ struct Draft<'a> {
     ask: Vec<&'a str>,
     step: Option<(usize, Option<Step>)>,
     options: Vec<Choice>,
+    covers_picture: bool,
     /// The name scope of the last option's `counter:` steps, which may define clients and nodes.
     names: Option<Names>,
 }
@@ -133,6 +142,11 @@ fn read_row<'a>(
     } else if text.starts_with("answer:") {
         let message = "only questions with options are possible so far";
         diagnostics.add_line(number, message, "write the answers as `( )` options");
+    } else if let Some(what) = text.strip_prefix("cover:") {
+        draft.covers_picture = true;
+        if !what.trim().eq_ignore_ascii_case("picture") {
+            diagnostics.add_line(number, "this cannot be covered", "write `cover: picture`");
+        }
     } else if let Some(ask) = text.strip_prefix("ask:").filter(|_| draft.ask.is_empty()) {
         draft.ask.push(ask.trim());
     } else if is_nearly_prompt(text) {
@@ -254,6 +268,7 @@ fn finish(draft: Draft, fence: &Fence, diagnostics: &mut Diagnostics) -> Option<
         step_line,
         step: step?,
         options: draft.options,
+        covers_picture: draft.covers_picture,
     }))
 }
 

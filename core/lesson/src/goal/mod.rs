@@ -1,6 +1,7 @@
 //! Runs `goal` blocks: the learner's attempts, automatic waits after steps, and goal validation.
 
 pub(crate) mod attempt;
+mod guidance;
 pub mod validation;
 mod wait;
 

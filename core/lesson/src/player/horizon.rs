@@ -27,7 +27,7 @@ impl Player {
         let next = self.block() + blocks.get(self.block()..)?.iter().position(is_live)?;
         let Block::Predict(predict) = &blocks[next] else { return None };
         let is_open = next > self.block() || matches!(self.next(), RunnerRequest::Predict { .. });
-        if !is_open || !predict.asks_for_state() || self.session.current() != LESSON {
+        if !is_open || !predict.needs_curtain() || self.session.current() != LESSON {
             return None;
         }
         let Block::Lab(lab) = blocks[..next].iter().rfind(|block| is_live(block))? else {

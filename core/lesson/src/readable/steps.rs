@@ -6,7 +6,7 @@ use hashslot_sim::condition::{Condition, Opinion};
 use hashslot_sim::step::{Step, Verb};
 use hashslot_view::typing::command_usage;
 
-use crate::format::Tool;
+use crate::format::{Gesture, Tool};
 
 /// The sentence for a step that only waits; `None` for any other step. `took` is the time that has
 /// passed, once the step has run and its condition has come true.
@@ -81,12 +81,31 @@ pub fn syntax_of(tool: &Tool) -> String {
         Tool::Command(words) => {
             command_usage(&words.iter().map(String::as_str).collect::<Vec<_>>())
         }
-        Tool::Gesture(_) => None,
+        Tool::Gesture(tool) => return format!("{}{}", tool.gesture, operands_of(tool.gesture)),
     };
 
     // The alternative to MIGRATE's key is the empty word, which only its options need.
     let arguments = required(usage.unwrap_or_default()).replace("key| ", "key ");
-    format!("{tool} {arguments}").trim_end().to_owned()
+    let name = tool.to_string();
+    let options = DECISIVE_OPTIONS.iter().find(|(command, _)| *command == name);
+    let parts = [name.as_str(), &arguments, options.map_or("", |(_, options)| options)];
+    parts.into_iter().filter(|part| !part.is_empty()).collect::<Vec<_>>().join(" ")
+}
+
+/// The options without which a command can answer and yet not do its job.
+const DECISIVE_OPTIONS: [(&str, &str); 2] =
+    [("CLUSTER FAILOVER", "[FORCE|TAKEOVER]"), ("MIGRATE", "[REPLACE]")];
+
+fn operands_of(gesture: Gesture) -> &'static str {
+    match gesture {
+        Gesture::MoveSlots => " FROM TO COUNT",
+        Gesture::MoveKey => " NODE KEY",
+        Gesture::Replicate => " NODE MASTER",
+        Gesture::Place => " NODE MACHINE",
+        Gesture::PowerOff | Gesture::PowerOn => " MACHINE",
+        _ if gesture.is_button() => "",
+        _ => " NODE",
+    }
 }
 
 fn syntax_of_verb(verb: &Verb) -> String {

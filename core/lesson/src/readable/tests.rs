@@ -4,7 +4,7 @@ use hashslot_base::SimDuration;
 use hashslot_sim::{Session, Setup};
 
 use super::*;
-use crate::format::{ExpectedLine, Order, Tool};
+use crate::format::{ExpectedLine, GestureTool, Order, Tool};
 use crate::transcript::perform;
 
 /// Plays `lines`, and returns the format and the output of the last.
@@ -132,7 +132,11 @@ fn a_tool_shows_how_it_is_typed() {
     assert_eq!(syntax_of(&Tool::Command(vec!["SET".to_owned()])), "SET key value");
 
     let migrate = syntax_of(&Tool::Command(vec!["MIGRATE".to_owned()]));
-    assert_eq!(migrate, "MIGRATE host port key destination-db timeout");
+    assert_eq!(migrate, "MIGRATE host port key destination-db timeout [REPLACE]");
     let kill = syntax_of(&Tool::Command(vec!["CLIENT".to_owned(), "KILL".to_owned()]));
     assert_eq!(kill, "CLIENT KILL ip:port | option value ...");
+
+    let gesture = |name| syntax_of(&Tool::Gesture(GestureTool::parse(name).unwrap()));
+    let forms = ["move key", "stop 7000 7001", "balance"].map(gesture);
+    assert_eq!(forms, ["move key NODE KEY", "stop NODE", "balance"]);
 }

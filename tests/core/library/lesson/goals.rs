@@ -109,8 +109,8 @@ fn a_goal_is_reached_on_a_run_of_its_own_and_the_lesson_goes_on() {
 #[test]
 fn only_tools_are_allowed_and_they_count() {
     let mut lab = GoalLab::new();
-    assert!(lab.refusal("$ crash 7001").contains("use `kill` and `GET`"));
-    assert!(lab.refusal("7000> SET hello moon").contains("use `kill` and `GET`"));
+    assert!(lab.refusal("$ crash 7001").contains("use `kill NODE` and `GET key`"));
+    assert!(lab.refusal("7000> SET hello moon").contains("use `kill NODE` and `GET key`"));
     // `> GET foo` is redirected, which is free.
     let shown = lab.run_lines(&["7000> CLUSTER NODES", "> GET foo", "$ run 1s", "7000> GET hello"]);
     assert_eq!(shown.lesson.spent, 2);
@@ -124,8 +124,10 @@ fn only_tools_are_allowed_and_they_count() {
 #[test]
 fn a_command_through_redis_cli_is_the_same_command() {
     let mut lab = GoalLab::new();
-    assert!(lab.refusal("redis-cli -p 7000 SET hello moon").contains("use `kill` and `GET`"));
-    assert!(lab.refusal("redis-cli --cluster fix 127.0.0.1:7000").contains("use `kill`"));
+    assert!(
+        lab.refusal("redis-cli -p 7000 SET hello moon").contains("use `kill NODE` and `GET key`")
+    );
+    assert!(lab.refusal("redis-cli --cluster fix 127.0.0.1:7000").contains("use `kill NODE`"));
     let check = "redis-cli --cluster check 127.0.0.1:7000";
     let shown = lab.run_lines(&[check, "redis-cli -p 7001 GET hello", "$ kill 7001", "$ run 10s"]);
     assert_eq!((shown.lesson.spent, spent(&shown)), (2, None), "MOVED is not the answer");
@@ -138,7 +140,7 @@ fn a_command_through_redis_cli_is_the_same_command() {
 #[test]
 fn redis_cli_as_a_tool_allows_every_call_and_its_answers_are_free() {
     let mut lab = GoalLab::of(&LESSON.replace("tools: kill, GET", "tools: kill, GET, redis-cli"));
-    assert!(lab.refusal("7000> SET hello moon").contains("`redis-cli`"));
+    assert!(lab.refusal("7000> SET hello moon").contains("use `redis-cli"));
     let reshard = "redis-cli --cluster reshard 127.0.0.1:7000";
     let lines = ["redis-cli -p 7000 SET hello moon", reshard, "$ answer 1", "$ interrupt"];
     assert_eq!(lab.run_lines(&lines).lesson.spent, 2);

@@ -4,6 +4,7 @@ mod documented;
 mod errors;
 mod fairness;
 mod goals;
+mod guidance;
 mod intent;
 mod level_rules;
 mod parser;

@@ -15,7 +15,7 @@ pub fn check(viewer: &Viewer, predict: &Predict) {
     let (cover, question) = (viewer.cover(predict), predict.step.to_string());
     for size in [DESKTOP, PHONE] {
         let covered = viewer.draw(size, Some(&cover));
-        if viewer.shown.lesson.horizon.is_some() || predict.asks_for_state() {
+        if viewer.shown.lesson.horizon.is_some() || predict.needs_curtain() {
             check_curtain(viewer, &covered, &question);
             continue;
         }

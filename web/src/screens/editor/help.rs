@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 /// Syntax examples with their meanings.
-const ROWS: [(&str, &str); 23] = [
+const ROWS: [(&str, &str); 24] = [
     ("## Heading, **bold**, `code`", "Markdown for your text"),
     ("<!-- a note -->", "for teachers; the lesson does not show it"),
     ("7000> GET user:1", "asks the node 7000"),
@@ -13,6 +13,7 @@ const ROWS: [(&str, &str); 23] = [
     ("<int>, <any>, ...", "in output: any number, any text, any lines"),
     ("( ) OPTION", "in a prediction: the right one has no counter: and no never:"),
     ("counter: STEP", "in a prediction: the option would be right after this step"),
+    ("cover: picture", "in a prediction: hides the whole picture until the answer"),
     ("never: REASON", "in a prediction: why the option is never right"),
     ("(x) answer | feedback", "in a quiz: the right answer; use [x] for several"),
     ("tools: kill, SET", "in a goal: what students may use; limit: says how often"),

@@ -2,7 +2,7 @@
 //! small node card.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::format::{ConditionKind, Goal, GoalCondition};
+use hashslot_lesson::format::{Comparison, ConditionKind, Goal, GoalCondition};
 use hashslot_lesson::goal::Check;
 use hashslot_lesson::judge::checklist::Wording;
 use hashslot_message::{Arg, Message, Piece};
@@ -41,9 +41,14 @@ fn statement(goal: &Goal, wanted: &GoalCondition, check: Check) -> Html {
         html! { <span class="remark">{ " " }{ with_code(detail) }</span> }
     };
     match &wanted.label {
-        // The author's words replace ours, but not the present value of a count.
+        // The author's words replace ours. The present value of a count means something only
+        // beside the number that it has to reach.
         Some(label) => {
-            let value = detail.as_ref().filter(|_| matches!(wanted.what, ConditionKind::Count(_)));
+            let shows_bound = match &wanted.what {
+                ConditionKind::Count(count) => states_bound(&label.source, count),
+                _ => false,
+            };
+            let value = detail.as_ref().filter(|_| shows_bound);
             html! { <><span>{ inline_md(label) }</span>{ for value.map(remark) }</> }
         }
         None if is_card => html! {
@@ -56,6 +61,13 @@ fn statement(goal: &Goal, wanted: &GoalCondition, check: Check) -> Html {
             html! { <><span>{ with_code(&title) }</span>{ for detail.as_ref().map(remark) }</> }
         }
     }
+}
+
+/// Whether `label` has a bound of `count` among its words.
+fn states_bound(label: &str, count: &Comparison) -> bool {
+    let numbers = label.split(|sign: char| !sign.is_ascii_digit());
+    let mut numbers = numbers.filter_map(|number| number.parse::<u64>().ok());
+    numbers.any(|number| number == *count.range.start() || number == *count.range.end())
 }
 
 /// Renders a message with its nodes coloured, and its commands and replies as code.

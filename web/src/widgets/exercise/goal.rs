@@ -96,6 +96,7 @@ pub fn GoalBlock(props: &Props) -> Html {
         !props.is_for_room && open.is_some_and(|attempt| !attempt.is_playing && setback.is_none());
     let note = attempt.filter(|attempt| !attempt.is_playing).and_then(|attempt| attempt.note);
     let note = note.and_then(|note| props.goal.notes.get(note));
+    let read = open.filter(|_| setback.is_none()).and_then(|it| proving_read(&props.goal, it));
     html! {
         <section class={classes!("card", "goal", is_won.then_some("won"))} aria-label={t!("Goal")}
             ref={card}>
@@ -115,6 +116,7 @@ pub fn GoalBlock(props: &Props) -> Html {
                         </span>
                     }
                     <span class="par">{ gap() }{ par(&props.goal) }</span>
+                    if props.goal.has_free_commands() { { gap() }{ t!("Only changes count.") } }
                 </p>
             }
             if *hints > 0 && !is_won {
@@ -126,6 +128,11 @@ pub fn GoalBlock(props: &Props) -> Html {
             }
             if let Some((_, note)) = note {
                 <p class="note" role="status">{ inline_md(note) }</p>
+            }
+            if let Some(read) = read {
+                <p class="proof" role="status">
+                    { markup!("To check your work, type {read}.", read = read) }
+                </p>
             }
             if let Some(setback) = setback {
                 <p class="setback" role="status">{ setback }</p>
@@ -173,6 +180,13 @@ fn tools(goal: &Goal) -> Html {
     }
 }
 
+/// Renders the read that the checklist waits for, once the learner has changed something.
+fn proving_read(goal: &Goal, attempt: &Attempt) -> Option<Html> {
+    let is_due = attempt.spent > 0 && !attempt.is_playing;
+    let step = goal.proving_read(&attempt.checks).filter(|_| is_due)?;
+    Some(html! { <code>{ locale::node_names().in_step(&step.to_string()) }</code> })
+}
+
 /// Announces the stars.
 fn par(goal: &Goal) -> String {
     tn!(goal.par(), "Three stars for {count} step.", "Three stars for {count} steps or fewer.")
@@ -202,6 +216,7 @@ fn buttons(
         return show_answer(ask(RequestKind::Continue));
     }
     let (client, has_failed) = (client.clone(), setback(attempt).is_some());
+    let is_wait_due = attempt.has_begun || props.goal.begins_with_wait();
     let on_skip = move |_: MouseEvent| client.look(RequestKind::CatchUp);
     let on_hint = {
         let hints = hints.clone();
@@ -222,7 +237,7 @@ fn buttons(
                     <button class="hint" type="button" onclick={on_hint}>{ t!("Hint") }</button>
                 }
                 if !has_failed {
-                    <button class={classes!("pass", attempt.has_begun.then_some("begun"))}
+                    <button class={classes!("pass", is_wait_due.then_some("due"))}
                         type="button" onclick={ask(RequestKind::PlayOn)}>
                         { t!("Let time pass") }
                     </button>

@@ -135,8 +135,9 @@ pub fn Terminal(props: &Props) -> Html {
         }
     };
     if props.is_line {
+        let is_cluster = props.source.as_ref().is_none_or(|it| !it.front.cluster.is_standalone);
         let line = PromptLine {
-            name: screen.sender.short_name(shown),
+            name: screen.sender.short_name(shown, is_cluster),
             chooser: recipients::list(shown, &screen.sender, &on_sender),
             example: example(props.source.as_deref(), shown),
         };
@@ -194,7 +195,8 @@ fn example(lesson: Option<&Lesson>, shown: &ViewState) -> String {
     }
 }
 
-/// Hook: in a lesson, keeps the prompt at the node that the picture's client is at.
+/// Hook: in a lesson, keeps the prompt where the open goal needs it, or else at the node that the
+/// picture's client is at.
 #[hook]
 fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
     let shown = props.shown.as_deref().filter(|_| props.is_line);
@@ -211,7 +213,12 @@ fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
             mover.dispatch(ScreenAction::MoveOn);
         }
     });
-    use_effect_with((block, is_on_branch, shown.map(Sender::in_picture)), move |(.., sender)| {
+    let sender = shown.map(|shown| {
+        let goal = props.source.as_deref().and_then(|lesson| current_goal(lesson, shown));
+        let needed = goal.and_then(|goal| goal.prompt(&shown.lesson.checks));
+        needed.map_or_else(|| Sender::in_picture(shown), Sender::from)
+    });
+    use_effect_with((block, is_on_branch, sender), move |(.., sender)| {
         sender.iter().for_each(|it| follower.dispatch(ScreenAction::FollowPicture(it.clone())));
     });
 }

@@ -6,7 +6,7 @@ use hashslot_lesson::reader::Addressee;
 use hashslot_message::Arg;
 use hashslot_sim::prompt;
 use hashslot_sim::redis_cli::Mode;
-use hashslot_sim::step::{Line, Step};
+use hashslot_sim::step::{ClientName, Line, Step};
 use hashslot_view::help::{of_command, of_verb};
 use hashslot_view::scene::ClientRole;
 use hashslot_view::typing::{command_usage, verb_usage};
@@ -27,6 +27,16 @@ pub enum Sender {
     Named(String),
     /// Every running node, as one move of a level.
     All,
+}
+
+impl From<ClientName> for Sender {
+    fn from(client: ClientName) -> Sender {
+        match client {
+            ClientName::Cli => Sender::Follow,
+            ClientName::Node(port) => Sender::Node(port.number()),
+            ClientName::Named(name) => Sender::Named(name.as_str().to_owned()),
+        }
+    }
 }
 
 impl Sender {
@@ -59,8 +69,9 @@ impl Sender {
     }
 
     /// The name of the sender on a prompt of one line.
-    pub fn short_name(&self, shown: &ViewState) -> String {
+    pub fn short_name(&self, shown: &ViewState, is_cluster: bool) -> String {
         match self {
+            Sender::Follow if !is_cluster => locale::node(shown.cli_at),
             Sender::Follow => t!("cluster, at {node}", node = Arg::Node(shown.cli_at)),
             Sender::Node(port) => locale::node(*port),
             Sender::All => t!("all servers"),

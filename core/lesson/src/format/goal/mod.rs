@@ -21,6 +21,7 @@ use super::exercise::begins_with;
 use super::expected::{ExpectedLine, Ids};
 use super::{Comparison, LessonStep, Markdown, Move, Tool, Ways, WrittenMove, is_free_step};
 use crate::Refusal;
+use crate::readable::syntax_of;
 pub(super) use read::read;
 
 /// A `goal` block: a task with a step budget.
@@ -143,7 +144,8 @@ impl Goal {
         } else if covering().next().is_some() || is_free_step(step) {
             StepUse::Free
         } else {
-            StepUse::Forbidden
+            // A goal that lets the learner stop a node accepts each way to do so.
+            stopped_gently(step).map_or(StepUse::Forbidden, |node| self.use_of(&Step::Kill(node)))
         }
     }
 
@@ -160,7 +162,7 @@ impl Goal {
             )),
             StepUse::Forbidden => Err(Refusal::with_help(
                 message!("this goal does not allow that"),
-                message!("use {tools}, let time pass, or look", tools = self.tool_list()),
+                message!("use {tools}, let time pass, or look", tools = self.syntax_list()),
             )),
         }
     }
@@ -168,6 +170,11 @@ impl Goal {
     /// Lists the tools that the goal allows, each in backticks.
     pub fn tool_list(&self) -> Arg {
         Arg::list(self.tools.iter().map(|tool| format!("`{tool}`")))
+    }
+
+    /// Lists how each tool is typed, in backticks.
+    fn syntax_list(&self) -> Arg {
+        Arg::list(self.tools.iter().map(|tool| format!("`{}`", syntax_of(tool))))
     }
 
     /// The cost of the reference solution, which earns all stars.
@@ -209,6 +216,15 @@ impl GoalCondition {
             && begins_with(&args, words)
             && is_answer(output, printed, &mut Ids::default())
     }
+}
+
+/// The node that `step` stops with SIGTERM or SHUTDOWN.
+fn stopped_gently(step: &Step) -> Option<Port> {
+    if let Step::Terminate(node) = step {
+        return Some(*node);
+    }
+    let Some(ClientName::Node(node)) = sender_of(step) else { return None };
+    begins_with(&step.sent_command()?, &["SHUTDOWN".to_owned()]).then_some(node)
 }
 
 /// Returns the client to which a command is attributed: `redis-cli -p 7000 GET k` counts as sent
