@@ -12,6 +12,7 @@ use hashslot_view::scene::Moment;
 
 use super::progress::has_progress;
 use super::{Lesson, LessonState, Pause, RunnerRequest, StepRecord, ViewState};
+use crate::browser::locale::t;
 
 /// Holds the lesson column at a block until playback has caught up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,6 +103,7 @@ impl Revealed {
 /// Hides the messages and marks of a setup block that has just run, since they are not part of the
 /// lesson's narrative.
 pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
+    hide_setup_commands(lesson, shown);
     if !is_after_setup(lesson, shown) {
         return;
     }
@@ -126,16 +128,27 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
     }
 }
 
+/// Leaves the commands of setup blocks unnamed on the timeline and the clock. Unlike a stopped node
+/// or a cut link, they do not show in the picture, and may be what the learner has to find out.
+fn hide_setup_commands(lesson: &Lesson, shown: &mut ViewState) {
+    let state = shown.lesson.clone();
+    let is_hidden = |done: &&StepRecord| !done.step.starts_with('$') && is_of_setup(lesson, done);
+    for done in state.done.iter().filter(is_hidden) {
+        shown.marks.retain(|mark| mark.position != done.position);
+        if let Some((fault, _)) = shown.since_fault.as_mut().filter(|(it, _)| *it == done.step) {
+            *fault = t!("set-up");
+        }
+    }
+}
+
 fn is_after_setup(lesson: &Lesson, shown: &ViewState) -> bool {
-    let last = shown
-        .lesson
-        .done
-        .last()
-        .filter(|last| last.elapsed == shown.elapsed && shown.branch().is_none());
-    last.is_some_and(|last| {
-        let is_in = |block: &&Block| block.line() < last.line;
-        lesson.blocks.iter().rfind(is_in).is_some_and(is_setup)
-    })
+    let last = shown.lesson.done.last();
+    let last = last.filter(|last| last.elapsed == shown.elapsed && shown.branch().is_none());
+    last.is_some_and(|last| is_of_setup(lesson, last))
+}
+
+fn is_of_setup(lesson: &Lesson, done: &StepRecord) -> bool {
+    lesson.blocks.iter().rfind(|block| block.line() < done.line).is_some_and(is_setup)
 }
 
 pub fn is_setup(block: &Block) -> bool {

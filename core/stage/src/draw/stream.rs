@@ -297,7 +297,9 @@ pub fn packets(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Marku
 
     let mut packets = Vec::new();
     let is_up = |row: &&StreamRow| {
-        sources.scene.node(row.port).is_some_and(|node| node.replication.link != Some(Link::Down))
+        sources.scene.node(row.port).is_some_and(|node| {
+            !matches!(node.replication.link, Some(Link::Down | Link::Connecting))
+        })
     };
     for row in stream.rows[1..].iter().filter(is_up) {
         let spots = layout.spots.get(&stream.rows[0].port).zip(layout.spots.get(&row.port));

@@ -31,7 +31,10 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let has_addresses = sources.has_network()
         || sources.scene.nodes.iter().any(|node| !node.wrong_addresses.is_empty());
     if has_addresses {
-        rows.push(Row { rank: 3, ..Row::covered(message!("addresses")) });
+        rows.push(Row {
+            rank: 3,
+            ..Row::covered(message!("addresses right?")).or(message!("addresses"))
+        });
     }
     rows
 }

@@ -11,8 +11,8 @@ use crate::{Sources, duration};
 /// A value longer than this is left out to make room for the time to live.
 const VALUE_WITH_TTL_MAX: usize = 9;
 
-pub fn open_slots(open: &[OpenSlot]) -> impl Iterator<Item = Row> + '_ {
-    open.iter().map(|&OpenSlot { slot, is_importing, peer }| {
+pub fn open_slots(open: &[OpenSlot], is_narrow: bool) -> impl Iterator<Item = Row> + '_ {
+    open.iter().map(move |&OpenSlot { slot, is_importing, peer }| {
         let text = match (is_importing, peer.map(Arg::Node)) {
             (true, Some(peer)) => message!("slot {slot} IMPORTING from {peer}", slot, peer),
             (true, None) => message!("slot {slot} IMPORTING", slot),
@@ -20,7 +20,8 @@ pub fn open_slots(open: &[OpenSlot]) -> impl Iterator<Item = Row> + '_ {
             (false, None) => message!("slot {slot} MIGRATING", slot),
         };
         let state = if is_importing { "IMPORTING" } else { "MIGRATING" };
-        Row::tag(2, Tone::Warn, text).or(verbatim(state))
+        let short = if is_narrow { state.to_owned() } else { format!("{slot} {state}") };
+        Row::tag(2, Tone::Warn, text).or(verbatim(short))
     })
 }
 
@@ -99,7 +100,14 @@ fn key_row(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> R
     let is_linked = matches!(scene.replication.link, Some(Link::Up { .. }));
     let value = chip.summary.as_ref().map_or_else(|| verbatim(&chip.value), ValueSummary::message);
     let quoted = quoted(chip.summary.as_ref());
-    let (class, tone, (value, quoted)) = match chip.state {
+    // A comparison with another copy would tell what that copy has.
+    let hides_copies =
+        sources.cover.is_some_and(|it| it.hides_links || it.keys.contains(&chip.name));
+    let state = match chip.state {
+        KeyState::Stale | KeyState::Stranded if hides_copies => KeyState::Present,
+        state => state,
+    };
+    let (class, tone, (value, quoted)) = match state {
         KeyState::Present => {
             (if is_used { "used" } else { "" }, Tone::Plain, present(sources, chip, value, quoted))
         }

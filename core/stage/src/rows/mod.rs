@@ -94,7 +94,9 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     rows.extend(addresses::own(sources, node));
     rows.extend(addresses::wrong(sources, node, scene));
     rows.extend(moves::rows(sources, node));
-    rows.extend(keys::open_slots(&scene.keys.open).filter(|_| !sources.hides_owners()));
+    rows.extend(
+        keys::open_slots(&scene.keys.open, sources.is_narrow()).filter(|_| !sources.hides_owners()),
+    );
     rows.extend(replication::state(sources, node, scene));
     rows.extend(work::state(sources, node, scene));
     for layer in ORDER.into_iter().filter(|&layer| sources.layers.has(layer)) {

@@ -122,7 +122,7 @@ fn own_flags(
 
 fn open_slots(node: &ObservedNode) -> Vec<Row> {
     match node.open.len() {
-        ..=LISTED_MAX => keys::open_slots(&node.open).collect(),
+        ..=LISTED_MAX => keys::open_slots(&node.open, true).collect(),
         count => {
             vec![Row::tag(2, Tone::Warn, plural!(count, "{count} open slot", "{count} open slots"))]
         }

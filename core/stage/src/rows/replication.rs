@@ -46,6 +46,8 @@ impl LinkState {
             _ if is_orphan && sources.stage.seen_by.is_none() => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
             (Link::Down, _) => down(),
+            (Link::Connecting, _) if is_cut => down(),
+            (Link::Connecting, _) => (message!("connecting"), message!("connecting"), Tone::Warn),
             (Link::Syncing, _) => {
                 (work::sync_label(sources, node), message!("syncing"), Tone::Warn)
             }

@@ -150,9 +150,16 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
         };
         let gone =
             removal_reason(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
-        if let Some(lost) = lost.filter(|lost| gone.is_none() && !lost.is_rewritten) {
-            let has_it =
-                keyspace.get_stored(key).and_then(|value| value.text()) == Some(&lost.bytes);
+        let has_value = |lost: &LostWrite| {
+            keyspace.get_stored(key).and_then(|value| value.text()) == Some(&lost.bytes)
+        };
+        // A connected replica has the value from its master, so somebody has written it again.
+        let is_back =
+            |lost: &LostWrite| has_value(lost) && node.server.node.replication().is_connected();
+        if let Some(lost) =
+            lost.filter(|lost| gone.is_none() && !lost.is_rewritten && !is_back(lost))
+        {
+            let has_it = has_value(lost);
             let state = if has_it { KeyState::Stranded } else { KeyState::Lost };
             chips.push(chip(Some(ValueSummary::of_string(&lost.bytes)), None, state));
             if has_it {
@@ -208,7 +215,11 @@ fn removal_reason(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyS
     let history = &context.history;
     let is_change = |call: &&SentCommand| {
         let is_about_key = call.keys.contains(&key) || call.is_any(&["flushall", "flushdb"]);
-        let has_effect = !matches!(call.success(), None | Some(Reply::Null));
+        let has_effect = match call.success() {
+            None | Some(Reply::Null) => false,
+            Some(Reply::Simple(status)) => status != "NOKEY",
+            Some(_) => true,
+        };
         call.node == node.port && call.is_write && is_about_key && has_effect
     };
     let mut changes = history.calls.iter().rev().filter(is_change);

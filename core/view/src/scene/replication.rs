@@ -34,6 +34,8 @@ pub struct Replication {
 pub enum Link {
     /// Not connected.
     Down,
+    /// Setting up the link, or waiting for the master to begin its snapshot.
+    Connecting,
     /// Waiting for a snapshot.
     Syncing,
     /// Connected. `writes` is the replica's lag in writes; `None` if there are too many to count.
@@ -56,6 +58,12 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Replication {
     let node = &subject.server.node;
     let offset = node.replication().offset();
     let master = node.master().and_then(|id| context.server(context.ports.get(id)?));
+    let facts = context.history.facts_of(subject.actor);
+    let recent = facts.iter().rev().take_while(|(event, _)| {
+        event.at > context.world.origin() && context.world.now().since(event.at) < RESYNC_SHOWN
+    });
+    let is_new = recent.clone().any(|(_, fact)| matches!(fact, Fact::BecameReplica { .. }));
+
     let link = node.master().map(|_| match node.replication().link_phase() {
         Some(LinkPhase::Connected) => Link::Up {
             writes: match master.filter(|master| master.node.replication().offset() > offset) {
@@ -64,11 +72,10 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Replication {
             },
         },
         Some(LinkPhase::Sync) => Link::Syncing,
+        Some(LinkPhase::Handshake) => Link::Connecting,
+        // A new replica has had no link that could be down.
+        _ if is_new => Link::Connecting,
         _ => Link::Down,
-    });
-    let facts = context.history.facts_of(subject.actor);
-    let recent = facts.iter().rev().take_while(|(event, _)| {
-        event.at > context.world.origin() && context.world.now().since(event.at) < RESYNC_SHOWN
     });
     let resync = recent.into_iter().find_map(|(_, fact)| match fact {
         Fact::FullSyncDone { .. } => Some(Resync::Full),

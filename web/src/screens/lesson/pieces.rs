@@ -70,7 +70,8 @@ fn markdown(nodes: &[Node]) -> Markdown {
 pub struct Aftermath {
     /// The pieces that speak of the learner's result.
     pub text: Range<usize>,
-    /// Whether the stage must keep that result: a quiz about it follows, or the lesson ends.
+    /// Whether the stage must keep that result: a quiz about it follows, or the lesson ends in
+    /// the same section. A later section, such as the summary, is about the lesson's own run.
     pub keeps_result: bool,
 }
 
@@ -85,7 +86,7 @@ impl Aftermath {
 
         let keeps_result = match after.iter().find(|piece| !block(piece).is_text()) {
             Some(next) => is_same_section(next) && matches!(block(next), Block::Quiz(_)),
-            None => true,
+            None => after.iter().all(is_same_section),
         };
         Aftermath { text: goal + 1..goal + 1 + count, keeps_result }
     }

@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use crate::browser::locale::{self, render, t};
 use crate::lab::playback::Control;
-use crate::lab::{Mark, ViewState};
+use crate::lab::{Mark, RunnerRequest, ViewState};
 use crate::widgets::console::step::event_text;
 use crate::widgets::stage::{BrowserFonts, use_size};
 
@@ -158,6 +158,9 @@ pub fn SeekBar(props: &SeekBarProps) -> Html {
 fn marks_of(shown: &ViewState) -> Vec<SeekMark> {
     let mut marks: Vec<&Mark> = shown.marks.iter().chain(&shown.commands).collect();
     marks.retain(|mark| shown.lesson.horizon.is_none_or(|horizon| mark.position < horizon));
+    if matches!(shown.lesson.ask, RunnerRequest::Predict { .. }) {
+        marks.retain(|mark| mark.moment != Milestone::Lost);
+    }
     marks.sort_by_key(|mark| mark.position);
     // The mark of a step has no label to translate, and has its nodes as ports in plain text.
     let names = locale::node_names();
