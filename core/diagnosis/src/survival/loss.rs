@@ -63,8 +63,7 @@ impl Baseline {
             running(&world).filter(|(_, node)| node.is_sentinel()).map(|(port, _)| port).collect();
         let layout = Layout { shards: shards(&world) };
         let baseline = Baseline { world, layout, slots, sentinels, timeout };
-        let is_writable =
-            running(&baseline.world).all(|(_, node)| node.replica_shortage().is_none());
+        let is_writable = !running(&baseline.world).any(|(_, node)| lacks_replicas(node));
         match is_writable
             && !baseline.layout.shards.is_empty()
             && baseline.is_served_in(&baseline.world)
@@ -129,7 +128,7 @@ impl Baseline {
         let no_majority = self.missing_majority(loss, lost.len());
         let limit = if no_majority.is_some() { noticed } else { self.two_elections() };
         let (later, outage) = self.run_without(loss, limit);
-        let is_short = |(_, node): &(Port, &Node)| node.replica_shortage().is_some();
+        let is_short = |(_, node): &(Port, &Node)| lacks_replicas(node);
         let short: Vec<Port> = running(&later).filter(is_short).map(|(port, _)| port).collect();
         let reason = match outage {
             None => no_majority.unwrap_or_else(|| {
@@ -283,4 +282,10 @@ fn no_copy(shard: &Shard) -> Reason {
         true => Reason::NoReplica(vec![shard.master]),
         false => Reason::NoCopy { master: shard.master, replicas: shard.replicas.clone() },
     }
+}
+
+/// Whether `min-replicas-to-write` makes `node` refuse writes. A master without slots gets none.
+fn lacks_replicas(node: &Node) -> bool {
+    let takes_writes = node.is_standalone() || !node.own_slots().is_empty();
+    takes_writes && node.replica_shortage().is_some()
 }

@@ -96,7 +96,8 @@ impl Failure {
                 failure = later.message(),
             ),
             Failure::DataMissing(data) => message!(
-                "This data is missing: {data}. If no node has it any more, give up or start again.",
+                "Clients cannot read this data: {data}. If no node has it any more, give up or \
+                 start again.",
                 data,
             ),
         }

@@ -13,6 +13,8 @@ pub enum Harm {
     NoCopy(Port),
     ClusterDown(Port),
     RolesDisputed,
+    /// A loss that the cluster must survive has become fatal; the message names it.
+    Exposed(Message),
     CheckFails {
         check: Message,
         failure: Failure,
@@ -54,6 +56,13 @@ impl Harm {
                 successor,
                 master,
             ),
+            Harm::Exposed(losses) => message!(
+                "If {successor} takes over from {master}, the danger is back: the cluster would \
+                 not survive the loss of {losses}.",
+                successor,
+                master,
+                losses,
+            ),
             Harm::CheckFails { check, failure } => message!(
                 "If {successor} takes over from {master}, the check \"{check}\" fails: {result}",
                 successor,
@@ -86,6 +95,12 @@ impl Harm {
             Harm::RolesDisputed => message!(
                 "After a restart of {nodes}, the nodes do not agree on their roles again.",
                 nodes,
+            ),
+            Harm::Exposed(losses) => message!(
+                "After a restart of {nodes}, the danger is back: the cluster would not survive \
+                 the loss of {losses}.",
+                nodes,
+                losses,
             ),
             Harm::CheckFails { check, failure } => message!(
                 "After a restart of {nodes}, the check \"{check}\" fails: {result}",

@@ -21,6 +21,7 @@ use super::checks::{LASTS, round, title};
 use super::harm::Harm;
 use super::run::Run;
 use super::written::{alive, serves};
+use crate::format::RequirementKind;
 
 /// The most nodes whose failover or restart is tried.
 const TRIED_NODES_MAX: usize = 12;
@@ -196,7 +197,11 @@ impl Trial {
         self.run.reconnect(&mut self.session);
         let results = round(self.session.clone(), self.run.clone());
         before.run.incident.wanted.iter().zip(results).find_map(|(wanted, outcome)| {
-            Some(Harm::CheckFails { check: title(&wanted.kind), failure: outcome.err()? })
+            let failure = outcome.err()?;
+            Some(match &wanted.kind {
+                RequirementKind::Survives(losses) => Harm::Exposed(losses.message()),
+                kind => Harm::CheckFails { check: title(kind), failure },
+            })
         })
     }
 

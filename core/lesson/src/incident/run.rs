@@ -93,8 +93,8 @@ impl Run {
         let is_gone = |node: &Port| self.incident.gone.contains(node);
         if let Some(node) = started_by(session.world(), step).into_iter().find(is_gone) {
             return Some(Refusal::with_help(
-                message!("the machine of {node} is broken, and does not come back today", node),
-                message!("repair the cluster without it"),
+                message!("{node} is gone, and does not come back today", node),
+                message!("make your repair without it"),
             ));
         }
         let time_max = Session::node_time_max(session.setup().nodes().into());

@@ -18,7 +18,7 @@ use super::written::alive;
 /// A setting that protects data or memory, as `(name, test for whether it is enabled)`.
 type Safeguard = (&'static str, fn(&Config) -> bool);
 
-const SAFEGUARDS: [Safeguard; 12] = [
+const SAFEGUARDS: [Safeguard; 13] = [
     ("appendonly", |config| config.append_only.is_on()),
     ("appendfsync", |config| config.append_fsync != Fsync::Never),
     ("save", |config| !config.save.is_empty()),
@@ -27,6 +27,8 @@ const SAFEGUARDS: [Safeguard; 12] = [
         !is_set(config, "replica-ignore-disk-write-errors", "yes")
     }),
     ("maxmemory", |config| config.memory_max > 0),
+    // An `allkeys` policy may evict the only copy of a key, even if it has spared it so far.
+    ("maxmemory-policy", |config| !config.memory_policy.name().starts_with("allkeys")),
     ("client-output-buffer-limit", |config| config.output_limits()[1][..2] != [0, 0]),
     ("min-replicas-to-write", |config| config.min_replicas_to_write > 0),
     ("min-replicas-max-lag", |config| config.min_replicas_max_lag_s > 0),

@@ -6,6 +6,7 @@ use std::fmt::Display;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
 use hashslot_base::{SimDuration, Slot};
+use hashslot_sim::step::Port;
 
 /// The time allowed for a node to exit on SIGTERM. A master first waits for its replicas' offsets.
 pub(super) const SHUTDOWN_WAIT: SimDuration = SimDuration::from_millis(500);
@@ -30,6 +31,14 @@ pub fn start(node: u16, others: impl Iterator<Item = SocketAddrV4>) -> (String, 
 pub fn join(seed: SocketAddrV4, new: SocketAddrV4, master: Option<u16>) -> String {
     let role = master.map(|master| format!(" --cluster-slave --cluster-master-id <id {master}>"));
     manage(&format!("add-node {new} {seed}{}", role.unwrap_or_default()))
+}
+
+/// Lets `node` join as a replica of `master`, which is at `address`, without redis-cli.
+pub(super) fn meet_and_replicate(node: Port, master: Port, address: SocketAddrV4) -> [String; 2] {
+    [
+        format!("{node}> CLUSTER MEET {} {}", address.ip(), address.port()),
+        format!("{node}> CLUSTER REPLICATE <id {master}>"),
+    ]
 }
 
 /// Makes the `reshard` line begin at the slot `first`, and not at the lowest one of its source.

@@ -6,7 +6,7 @@
 use std::net::SocketAddrV4;
 
 use hashslot_base::{Slot, quote_arg};
-use hashslot_node::Open;
+use hashslot_node::{Open, Opinion};
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Level, Trace, World};
 use hashslot_view::{RoleOnStage, is_stranger};
@@ -14,7 +14,7 @@ use hashslot_view::{RoleOnStage, is_stranger};
 use super::gesture_lines::{self, SHUTDOWN_WAIT};
 use super::roles::Roles;
 use crate::format::{Gesture, Move, Object, Play};
-use crate::incident::{Contact, KnownNode};
+use crate::incident::{Contact, KnownNode, Surprise};
 use crate::{Refusal, refusal};
 
 /// Builds the steps of moves in one world.
@@ -129,6 +129,14 @@ impl<'a> Operator<'a> {
         matches!(self.setting, Setting::Incident(_))
     }
 
+    /// Whether the learner of an incident has seen that a node has failed or does not answer.
+    fn knows_of_failed_node(self) -> bool {
+        let Setting::Incident(known) = self.setting else { return false };
+        let mut surprises = known.iter().flat_map(|node| &node.surprises);
+        surprises
+            .any(|seen| matches!(seen.value, Surprise::Silent | Surprise::Flagged(Opinion::Fail)))
+    }
+
     /// The address of a member other than `except`, through which redis-cli finds the cluster.
     fn seed(self, except: Option<Port>) -> Option<SocketAddrV4> {
         let roles = self.roles();
@@ -157,6 +165,12 @@ impl<'a> Operator<'a> {
             let beside = master.and_then(|master| self.world.placement().machine_of(master));
             let machine = beside.or(roles.machines().pop_first());
             lines.extend(machine.map(|machine| format!("$ place {node} on {}", machine.as_str())));
+        }
+
+        // `redis-cli --cluster add-node` asks every member, and waits minutes for a dead machine.
+        if let Some(master) = master.filter(|_| self.knows_of_failed_node()) {
+            lines.extend(gesture_lines::meet_and_replicate(node, master, roles.address(master)?));
+            return Some(lines);
         }
 
         // Before there is a cluster, the node stays alone.

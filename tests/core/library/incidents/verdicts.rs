@@ -118,11 +118,13 @@ fn a_setting_is_a_risk_if_it_is_off_or_unsaved_or_on_one_node() {
 #[test]
 fn a_repair_may_destroy_only_as_much_as_the_solution() {
     let destroys = |block: &str, line: &str| failures(&mut after(block, &[REPAIR, line])).remove(0);
-    assert!(destroys(FULL, "7000> FLUSHALL").contains("missing: {hello}:list."));
+    assert!(destroys(FULL, "7000> FLUSHALL").contains("cannot read this data: {hello}:list."));
     let deleting = format!("{FULL}\nsolution: shop> DEL user:1");
     assert_eq!(verdict(&deleting, &[REPAIR, "7001> FLUSHALL"]).lost_keys, ["user:1"]);
     let both = [REPAIR, "7001> FLUSHALL", "7000> FLUSHALL"];
-    assert!(failures(&mut after(&deleting, &both))[0].contains("missing: {hello}:list."));
+    assert!(
+        failures(&mut after(&deleting, &both))[0].contains("cannot read this data: {hello}:list.")
+    );
     let declared = format!("{FULL}\nfault: data 7000 1gb");
     assert!(destroys(&declared, "7000> FLUSHALL ASYNC").contains("1 GB of older data"));
     let workload = FULL.replace("fault: run 2s", "fault: workload 20/s keys 5000\nfault: run 5s");
@@ -144,7 +146,7 @@ fn lost_writes_are_named_and_overwritten_ones_are_not() {
 #[test]
 fn a_key_that_must_be_kept_needs_its_own_value() {
     let mut page = after(FULL, &[REPAIR, "7002> FLUSHALL"]);
-    assert!(failures(&mut page)[0].contains("missing: foo"));
+    assert!(failures(&mut page)[0].contains("cannot read this data: foo"));
     page.print("shop> SET foo 2");
     assert_eq!(failures(&mut page).len(), 1);
     let verdict = ask(&mut page, IncidentRequest::GiveUp).debrief.unwrap().verdict;

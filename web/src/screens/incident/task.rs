@@ -19,8 +19,10 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
     let ports: Vec<u16> = incident.nodes.iter().map(|node| node.port).collect();
     let is_improving = incident.earlier.is_some();
     let checks = incident.checks.iter().map(|wanted| check(wanted, client));
-    let has_failed =
-        incident.checks.iter().any(|check| matches!(check.result, CheckResult::Failed(_)));
+    let is_failed = |check: &IncidentCheck| matches!(check.result, CheckResult::Failed(_));
+    let has_failed = incident.checks.iter().any(is_failed);
+    // The last check is the one for lost data, which no further step may bring back.
+    let has_lost_data = incident.checks.last().is_some_and(is_failed);
     html! {
         <>
             if let Some(report) = incident.earlier.as_ref().map(|verdict| verdict.report()) {
@@ -41,6 +43,12 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
                         { t!("Check {number}: it does not work yet.",
                             number = incident.declarations) }
                     </p>
+                }
+                if has_lost_data {
+                    <button id="start-again" type="button"
+                        onclick={ask(IncidentRequest::Start { seed: incident.seed })}>
+                        { t!("Start again") }
+                    </button>
                 }
                 <div role="status">
                     if !incident.hints.is_empty() {
