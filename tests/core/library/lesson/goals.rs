@@ -140,7 +140,7 @@ fn a_command_through_redis_cli_is_the_same_command() {
 #[test]
 fn redis_cli_as_a_tool_allows_every_call_and_its_answers_are_free() {
     let mut lab = GoalLab::of(&LESSON.replace("tools: kill, GET", "tools: kill, GET, redis-cli"));
-    assert!(lab.refusal("7000> SET hello moon").contains("use `redis-cli"));
+    assert!(lab.refusal("7000> SET hello moon").contains("`redis-cli ARGUMENTS`"));
     let reshard = "redis-cli --cluster reshard 127.0.0.1:7000";
     let lines = ["redis-cli -p 7000 SET hello moon", reshard, "$ answer 1", "$ interrupt"];
     assert_eq!(lab.run_lines(&lines).lesson.spent, 2);

@@ -6,7 +6,8 @@ use hashslot_sim::step::{Line, Step};
 
 fn lesson(block: &str) -> Lesson {
     let text = format!(
-        "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nminutes: 5\n\
+        "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 5\n\
+         misconception: M.\n\
          cluster: {{ masters: 3, replicas: 1 }}\n---\n\n\
          ```lab\n$ client app aware via 7000\n```\n\n{block}\n"
     );
