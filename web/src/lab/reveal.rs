@@ -134,7 +134,9 @@ fn hide_setup_commands(lesson: &Lesson, shown: &mut ViewState) {
     let state = shown.lesson.clone();
     let is_hidden = |done: &&StepRecord| !done.step.starts_with('$') && is_of_setup(lesson, done);
     for done in state.done.iter().filter(is_hidden) {
-        shown.marks.retain(|mark| mark.position != done.position);
+        for marks in [&mut shown.marks, &mut shown.commands] {
+            marks.retain(|mark| mark.position != done.position);
+        }
         if let Some((fault, _)) = shown.since_fault.as_mut().filter(|(it, _)| *it == done.step) {
             *fault = t!("set-up");
         }

@@ -48,6 +48,28 @@ pub struct Drawing {
     pub vertical_extent: (f64, f64),
 }
 
+/// Arranges covered cards in a grid, by port. Their usual places would tell the roles.
+fn line_up(cards: &mut [NodeCard], stage_width: f64) {
+    const GAP: f64 = 8.0;
+    const MARGIN: f64 = 14.0;
+
+    let areas = || cards.iter().map(|card| card.area);
+    let top = areas().map(|area| area.top).fold(f64::INFINITY, f64::min);
+    let width = areas().map(|area| area.width()).fold(f64::INFINITY, f64::min);
+    let height = areas().map(|area| area.height()).fold(0.0, f64::max);
+    let fitting = ((stage_width - 2.0 * MARGIN + GAP) / (width + GAP)).round().max(1.0);
+    let columns = cards.len().min(fitting as usize).max(1);
+    let pitch = ((stage_width - 2.0 * MARGIN + GAP) / columns as f64).min(width + GAP);
+    let left = (stage_width - pitch * columns as f64 + GAP) / 2.0;
+
+    cards.sort_by_key(|card| card.port);
+    for (index, card) in cards.iter_mut().enumerate() {
+        let left = left + (index % columns) as f64 * pitch;
+        let top = top + (index / columns) as f64 * (height + GAP);
+        card.area = Rect { left, top, right: left + pitch - GAP, bottom: top + card.area.height() };
+    }
+}
+
 impl Picture {
     /// Builds the node and client cards, and sizes each in the layout.
     pub fn of(sources: &Sources) -> Picture {
@@ -58,6 +80,9 @@ impl Picture {
             Some(NodeCard::of(sources, node, spot, is_tile))
         };
         let mut cards: Vec<NodeCard> = sources.stage.nodes.iter().filter_map(card).collect();
+        if sources.has_curtain() && !is_tile {
+            line_up(&mut cards, layout.size.width);
+        }
         if let Some(first) = cards.first_mut() {
             first.is_tab_stop = true;
         }

@@ -18,6 +18,8 @@ use crate::{Font, Markup, duration};
 const LABELLED_MIN: f64 = 34.0;
 /// The width of a node that also shows its role.
 const WITH_ROLE: f64 = 68.0;
+/// The width of the circle's area from which words fit between the nodes, and not only a time.
+const WITH_NOTES: f64 = 400.0;
 /// More links than this would be one grey disc.
 const LINKS_MAX: usize = 1_300;
 /// The room for the label of the node that the news is about.
@@ -162,6 +164,11 @@ impl<'a> Circle<'a> {
         if state != FORGOT || self.node.width < LABELLED_MIN {
             return None;
         }
+
+        let words = match self.area.width() >= WITH_NOTES {
+            true => words,
+            false => message!("{time}", time = duration(node.ban?)),
+        };
 
         let area = self.area_of(node.port);
         let line = Rect::around(Point::new(area.x_at(0.5), area.bottom + 13.0), 150.0, 12.0);

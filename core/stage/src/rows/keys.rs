@@ -74,8 +74,8 @@ pub fn mark_hidden_keys(
     let is_count = |row: &RenderedRow| row.kind == Kind::KeyCount;
     let listed =
         |rows: &[RenderedRow]| rows.iter().filter(|row| is_stored(row) || is_count(row)).count();
-    let is_covered =
-        sources.cover.is_some() || all.iter().any(|row| row.kind == Kind::Key("covered"));
+    let hides_keys = sources.cover.is_some_and(|cover| !cover.ports.is_empty());
+    let is_covered = hides_keys || all.iter().any(|row| row.kind == Kind::Key("covered"));
     if is_covered || kept.iter().any(is_count) || listed(kept) == listed(all) {
         return None;
     }

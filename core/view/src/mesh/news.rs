@@ -135,6 +135,11 @@ impl<'a> Spread<'a> {
             last.events.push(event);
         }
 
+        // A forgotten node that sends a MEET joins anew: gossip has not brought it back.
+        if is_handshake(event) {
+            spreads.retain(|it| it.kind != NewsKind::Forgotten || it.subject != event.id.owner);
+        }
+
         let Some((mut kind, id)) = of_event(world, event) else { return };
         let Some(subject) = names.actor_of(id) else { return };
         let earlier = spreads.iter_mut().find(|spread| spread.id == id);

@@ -82,6 +82,8 @@ pub fn StatusLine(props: &Props) -> Html {
                     { level::says(shown, level) }
                 } else if let Some(entry) = entry.filter(|_| tone == "news") {
                     { mention::message(&entry) }
+                } else if matches!(tone, "note" | "alarm") {
+                    { with_code(&sentence) }
                 } else {
                     { sentence }
                 }
@@ -107,6 +109,18 @@ pub fn StatusLine(props: &Props) -> Html {
             }
         </div>
     }
+}
+
+/// Renders the parts of a refusal that stand between backticks as code.
+fn with_code(sentence: &str) -> Html {
+    if sentence.matches('`').count() % 2 == 1 {
+        return sentence.into();
+    }
+    let part = |(index, text): (usize, &str)| match index % 2 {
+        0 => Html::from(text),
+        _ => html! { <code>{ text }</code> },
+    };
+    sentence.split('`').enumerate().map(part).collect()
 }
 
 /// The caption of the shown moment.
