@@ -6,8 +6,8 @@ pub use hashslot_lesson::format::{
     Control, Diagnostic, ErrorCodes, Exchange, ExpectedLine, Finding, Flaw, FrontMatter, Gesture,
     GestureTool, Goal, GoalCondition, Ids, Incident, IncidentFlaw, Inline, Lab, Lesson, LessonStep,
     Look, LookTarget, Markdown, Marks, Measure, Mismatch, Node, Order, Pattern, Piece, Predict,
-    Prose, Quiz, QuizOption, Recurring, Requirement, RequirementKind, SolutionLine, Stage, Staging,
-    StepUse, Task, TaskCondition, TaskFlaw, Tool, Unit, Version, escape, is_answer,
+    Prose, Quiz, QuizOption, Recurring, RefusedCommand, Requirement, RequirementKind, SolutionLine,
+    Stage, Staging, StepUse, Task, TaskCondition, TaskFlaw, Tool, Unit, Version, escape, is_answer,
     kind_of_picture, matches, render_all, update, with_links, with_pictures,
 };
 #[doc(inline)]

@@ -61,7 +61,7 @@ pub use finding::{Finding, Flaw, Mismatch, TaskFlaw};
 pub use finding::{error_in, error_of};
 pub use front_matter::{FrontMatter, Stage};
 pub(crate) use goal::sender_of;
-pub use goal::{Budget, ConditionKind, Goal, GoalCondition, StepUse, Unit};
+pub use goal::{Budget, ConditionKind, Goal, GoalCondition, RefusedCommand, StepUse, Unit};
 pub use hashslot_node::Version;
 pub use incident::Causes;
 pub use incident::refusal as incident_refusal;

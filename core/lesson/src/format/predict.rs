@@ -142,11 +142,8 @@ fn read_row<'a>(
     } else if text.starts_with("answer:") {
         let message = "only questions with options are possible so far";
         diagnostics.add_line(number, message, "write the answers as `( )` options");
-    } else if let Some(what) = text.strip_prefix("cover:") {
+    } else if is_cover_line(text) {
         draft.covers_picture = true;
-        if !what.trim().eq_ignore_ascii_case("picture") {
-            diagnostics.add_line(number, "this cannot be covered", "write `cover: picture`");
-        }
     } else if let Some(ask) = text.strip_prefix("ask:").filter(|_| draft.ask.is_empty()) {
         draft.ask.push(ask.trim());
     } else if is_nearly_prompt(text) {
@@ -158,6 +155,12 @@ fn read_row<'a>(
         let help = "a question is `ask: ...`, then a step, then its options";
         diagnostics.add_line(number, "this is not part of a question", help);
     }
+}
+
+fn is_cover_line(text: &str) -> bool {
+    text.split_once(':').is_some_and(|(key, value)| {
+        key.eq_ignore_ascii_case("cover") && value.trim().eq_ignore_ascii_case("picture")
+    })
 }
 
 /// Splits an option line such as `( ) text` or `[x] text` into its marker and text.

@@ -6,7 +6,7 @@ use hashslot_sim::step::{ClientName, Step};
 
 use super::Check;
 use crate::format::{
-    ConditionKind, Gesture, Goal, GoalCondition, Measure, Move, StepUse, begins_with,
+    ConditionKind, Gesture, Goal, GoalCondition, Measure, Move, StepUse, Unit, begins_with,
 };
 
 #[doc(hidden)]
@@ -14,7 +14,7 @@ impl Goal {
     /// The prompt at which the learner needs to type, given the status of each condition; `None` if
     /// any prompt will do, or if finding it is part of the goal.
     pub fn prompt(&self, checks: &[Check]) -> Option<ClientName> {
-        if self.wanted.iter().any(counts_redirects) {
+        if self.wanted.iter().any(counts_redirects) || self.only_shows_redirects() {
             return None;
         }
 
@@ -47,6 +47,17 @@ impl Goal {
     pub fn has_free_commands(&self) -> bool {
         let mut steps = self.solution.iter().map(|written| &written.step);
         steps.any(|step| step.sent_command().is_some() && self.use_of(step) == StepUse::Free)
+    }
+
+    /// Whether the goal takes faults only, and asks for a redirect. A client that follows it then
+    /// collects the reply of each node.
+    fn only_shows_redirects(&self) -> bool {
+        let is_redirect = |wanted: &GoalCondition| {
+            let ConditionKind::Answer { output, .. } = &wanted.what else { return false };
+            let code = output.first().and_then(|line| line.text.split(' ').nth(1));
+            matches!(code, Some("MOVED" | "ASK"))
+        };
+        self.budget.unit == Unit::Faults && self.wanted.iter().any(is_redirect)
     }
 
     fn first_unmet(&self, checks: &[Check]) -> Option<(usize, &GoalCondition)> {

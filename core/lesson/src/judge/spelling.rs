@@ -63,7 +63,7 @@ fn groups_of<'a>(spec: &Spec, args: impl Iterator<Item = &'a [u8]>) -> Vec<Group
             groups.push(Group::new());
         }
 
-        let ignores_case = index < names || is_setting || starts_option;
+        let ignores_case = index < names || is_setting || starts_option || spec.name == "info";
         let last = groups.len() - 1;
         groups[last].push(if ignores_case { capitals } else { arg.to_vec() });
     }

@@ -74,8 +74,13 @@ impl<'a> Operator<'a> {
             ));
         }
 
-        let lines = self.lines_of(play).ok_or_else(|| {
-            refusal!("`{name}` does not fit this cluster now: check its nodes", name)
+        let lines = self.lines_of(play).ok_or_else(|| match (play.gesture, play.node) {
+            (Gesture::MoveKey | Gesture::HandOver, Some(node))
+                if self.migration_of(node).is_none() =>
+            {
+                refusal!("{node} is not giving a slot away: name the node that is MIGRATING", node)
+            }
+            _ => refusal!("`{name}` does not fit this cluster now: check its nodes", name),
         })?;
         lines.iter().map(|line| Ok(Step::parse(line)?)).collect()
     }

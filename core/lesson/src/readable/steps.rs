@@ -85,7 +85,7 @@ pub fn syntax_of(tool: &Tool) -> String {
     };
 
     // The alternative to MIGRATE's key is the empty word, which only its options need.
-    let arguments = required(usage.unwrap_or_default()).replace("key| ", "key ");
+    let arguments = without_options(usage.unwrap_or_default()).replace("key| ", "key ");
     let name = tool.to_string();
     let options = DECISIVE_OPTIONS.iter().find(|(command, _)| *command == name);
     let parts = [name.as_str(), &arguments, options.map_or("", |(_, options)| options)];
@@ -99,7 +99,8 @@ const DECISIVE_OPTIONS: [(&str, &str); 2] =
 fn operands_of(gesture: Gesture) -> &'static str {
     match gesture {
         Gesture::MoveSlots => " FROM TO COUNT",
-        Gesture::MoveKey => " NODE KEY",
+        Gesture::MoveKey => " SOURCE KEY",
+        Gesture::HandOver => " SOURCE",
         Gesture::Replicate => " NODE MASTER",
         Gesture::Place => " NODE MACHINE",
         Gesture::PowerOff | Gesture::PowerOn => " MACHINE",
@@ -111,6 +112,20 @@ fn operands_of(gesture: Gesture) -> &'static str {
 fn syntax_of_verb(verb: &Verb) -> String {
     let usage = verb.usage.split(", or:").next().unwrap_or_default();
     required(usage.trim_start_matches("$ ")).replace("->|<->", "<->").replace("PORT", "NODE")
+}
+
+/// A usage without its bracketed groups. Options can precede a required argument, as in ZADD.
+fn without_options(usage: &str) -> String {
+    let (mut depth, mut kept) = (0_usize, String::new());
+    for sign in usage.chars() {
+        match sign {
+            '[' => depth += 1,
+            ']' => depth = depth.saturating_sub(1),
+            _ if depth == 0 => kept.push(sign),
+            _ => {}
+        }
+    }
+    kept.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// The part of a usage before its first option.

@@ -130,6 +130,7 @@ fn a_tool_shows_how_it_is_typed() {
     let verb = |name: &str| syntax_of(&Tool::Verb(name.to_owned()));
     assert_eq!(["cut", "restart"].map(verb), ["cut NODE <-> NODE", "restart NODE"]);
     assert_eq!(syntax_of(&Tool::Command(vec!["SET".to_owned()])), "SET key value");
+    assert_eq!(syntax_of(&Tool::Command(vec!["ZADD".to_owned()])), "ZADD key score member");
 
     let migrate = syntax_of(&Tool::Command(vec!["MIGRATE".to_owned()]));
     assert_eq!(migrate, "MIGRATE host port key destination-db timeout [REPLACE]");
@@ -138,5 +139,5 @@ fn a_tool_shows_how_it_is_typed() {
 
     let gesture = |name| syntax_of(&Tool::Gesture(GestureTool::parse(name).unwrap()));
     let forms = ["move key", "stop 7000 7001", "balance"].map(gesture);
-    assert_eq!(forms, ["move key NODE KEY", "stop NODE", "balance"]);
+    assert_eq!(forms, ["move key SOURCE KEY", "stop NODE", "balance"]);
 }

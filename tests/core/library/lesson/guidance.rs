@@ -1,17 +1,22 @@
 //! What an open goal offers the learner: its prompt, the read that proves it, and ways to type.
 
+use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lesson::RunnerRequest;
 use hashslot_lesson::format::{Block, Goal, Lesson, StepUse};
 use hashslot_lesson::goal::Check::{self, Met, Open};
 use hashslot_sim::step::{Line, Step};
 
-fn lesson(block: &str) -> Lesson {
-    let text = format!(
+fn text_of(block: &str) -> String {
+    format!(
         "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 5\n\
          misconception: M.\n\
          cluster: {{ masters: 3, replicas: 1 }}\n---\n\n\
          ```lab\n$ client app aware via 7000\n```\n\n{block}\n"
-    );
-    Lesson::parse("t.md", &text).unwrap_or_else(|errors| panic!("{errors:?}"))
+    )
+}
+
+fn lesson(block: &str) -> Lesson {
+    Lesson::parse("t.md", &text_of(block)).unwrap_or_else(|errors| panic!("{errors:?}"))
 }
 
 fn goal(body: &str) -> Goal {
@@ -102,4 +107,31 @@ fn an_author_can_cover_the_whole_picture() {
     };
     assert!(is_covered("cover: picture\n") && is_covered("Cover: Picture\n"));
     assert!(!is_covered(""));
+}
+
+#[test]
+fn a_refused_form_of_a_tool_gets_the_reason_of_the_author() {
+    let goal = goal(&format!(
+        "Promote 7004.\n{FAILOVER}refuse: CLUSTER FAILOVER FORCE | It can lose writes.\n\
+         when: 7004 is master\nsolution: 7004> CLUSTER FAILOVER"
+    ));
+    let check = |line| goal.check_allowed(&Line::parse(line).unwrap(), 0);
+    assert!(check("7004> CLUSTER FAILOVER").is_ok());
+    for line in ["7004> cluster failover force", "$ redis-cli -p 7004 CLUSTER FAILOVER FORCE"] {
+        assert!(check(line).unwrap_err().message().english().contains("It can lose writes."));
+    }
+}
+
+#[test]
+fn a_section_of_info_counts_in_any_letter_case() {
+    let mut page = TestLab::new();
+    page.open("t.md", &text_of(
+        "```goal\nStop it.\ntools: kill\nfaults: 1\nwhen: 7000> INFO replication answers ...\n    \
+         connected_slaves:0\n    ...\nsolution: kill 7003\nsolution: run 1s\n\
+         solution: 7000> INFO replication\n```",
+    ));
+    page.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
+    page.print("kill 7003");
+    page.print("7000> info REPLICATION");
+    assert!(matches!(page.present().lesson.ask, RunnerRequest::GoalVerdict { spent: Some(1), .. }));
 }

@@ -52,6 +52,18 @@ pub struct Goal {
     #[doc(hidden)]
     #[serde(default)]
     pub ways: Ways,
+    /// The forms of a tool that are not allowed.
+    #[serde(default)]
+    pub refused: Vec<RefusedCommand>,
+}
+
+/// A `refuse:` line: a command that would reach the goal in a harmful way.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RefusedCommand {
+    /// The first words of the command, which match in any letter case.
+    pub words: Vec<String>,
+    /// The explanation for the learner.
+    pub reason: String,
 }
 
 /// A goal's step limit. Waits and read-only commands do not count against it.
@@ -131,6 +143,10 @@ pub enum StepUse {
 impl Goal {
     /// Classifies `step` as a tool use, free or forbidden.
     pub fn use_of(&self, step: &Step) -> StepUse {
+        if self.refusal_of(step).is_some() {
+            return StepUse::Forbidden;
+        }
+
         // A read costs the same through redis-cli as at a prompt: nothing, unless it is a tool.
         let is_read = step.sent_command().is_some() && is_free_step(step);
         let is_priced = |tool: &Tool| match tool {
@@ -149,6 +165,15 @@ impl Goal {
         }
     }
 
+    fn refusal_of(&self, step: &Step) -> Option<&RefusedCommand> {
+        let args = step.sent_command()?;
+        self.refused.iter().find(|RefusedCommand { words, .. }| {
+            let mut pairs = args.iter().zip(words);
+            args.len() >= words.len()
+                && pairs.all(|(arg, word)| arg.eq_ignore_ascii_case(word.as_bytes()))
+        })
+    }
+
     /// Fails if `line` is not allowed after `spent` steps.
     pub fn check_allowed(&self, line: &Line, spent: u32) -> Result<(), Refusal> {
         let Line::Step(step) = line else { return Ok(()) };
@@ -162,7 +187,12 @@ impl Goal {
             )),
             StepUse::Forbidden => Err(Refusal::with_help(
                 message!("this goal does not allow that"),
-                message!("use {tools}, let time pass, or look", tools = self.syntax_list()),
+                match self.refusal_of(step) {
+                    Some(refused) => Message::verbatim(&refused.reason),
+                    None => {
+                        message!("use {tools}, let time pass, or look", tools = self.syntax_list())
+                    }
+                },
             )),
         }
     }

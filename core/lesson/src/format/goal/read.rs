@@ -3,18 +3,18 @@
 use hashslot_base::TextError;
 use hashslot_sim::step::{ClientName, Port};
 
-use super::{Budget, ConditionKind, Goal, StepUse, Unit};
+use super::{Budget, ConditionKind, Goal, RefusedCommand, StepUse, Unit};
 use crate::format::blocks::{Fence, SourceLine};
 use crate::format::diagnostic::Diagnostics;
 use crate::format::exercise::{Dialect, Keys, Parts, Syntax, read_rows, whole};
 use crate::format::names::Names;
-use crate::format::{Block, LessonStep, Markdown, Tool};
+use crate::format::{Block, LessonStep, Markdown, Tool, is_command_name};
 
 const SYNTAX: Syntax = Syntax {
     block: "a goal",
     text: "task",
     keys: &["tools", "faults", "limit", "when", "hint", "solution"],
-    later_keys: &["then", "label", "note", "also", "wrong", "shortcut"],
+    later_keys: &["then", "label", "note", "also", "wrong", "shortcut", "refuse"],
 };
 
 const BUDGET_MAX: u32 = 99;
@@ -23,6 +23,7 @@ const BUDGET_MAX: u32 = 99;
 struct Draft<'a> {
     parts: Parts<'a>,
     budget: Option<Budget>,
+    refused: Vec<RefusedCommand>,
 }
 
 impl<'a> Keys<'a> for Draft<'a> {
@@ -36,6 +37,7 @@ impl<'a> Keys<'a> for Draft<'a> {
             "faults" => self.read_budget(row, value, Unit::Faults),
             "limit" => self.read_budget(row, value, Unit::Steps),
             "label" => self.read_label(value),
+            "refuse" => self.read_refused(value),
             _ => self.parts.read_value(key, row, value),
         }
     }
@@ -65,6 +67,18 @@ impl Draft<'_> {
         Ok(())
     }
 
+    fn read_refused(&mut self, text: &str) -> Result<(), TextError> {
+        let (command, reason) = text.split_once(['|', '｜']).unwrap_or((text, ""));
+        let words: Vec<String> = command.split_whitespace().map(str::to_owned).collect();
+        if !words.first().is_some_and(|name| is_command_name(name)) || reason.trim().is_empty() {
+            let help = "write it as in `refuse: CLUSTER FAILOVER FORCE | It can lose writes.`";
+            return Err(whole(text, "this needs a Redis command and a reason", help));
+        }
+
+        self.refused.push(RefusedCommand { words, reason: reason.trim().to_owned() });
+        Ok(())
+    }
+
     fn read_label(&mut self, text: &str) -> Result<(), TextError> {
         match self.parts.wanted.last_mut() {
             _ if text.is_empty() => Err(whole(text, "this has no text", "write one sentence")),
@@ -78,9 +92,9 @@ impl Draft<'_> {
 }
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
-    let mut draft = Draft { parts: Parts::new(Dialect::Goal), budget: None };
+    let mut draft = Draft { parts: Parts::new(Dialect::Goal), budget: None, refused: Vec::new() };
     let rows = read_rows(fence, &SYNTAX, &mut draft, diagnostics);
-    let Draft { parts, budget } = draft;
+    let Draft { parts, budget, refused } = draft;
     let line = fence.line;
 
     // An attempt is a branch, so what it creates stays out of the lesson's names. The solution
@@ -118,6 +132,7 @@ pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> 
         wanted: parts.wanted.into_iter().map(|(_, wanted)| wanted).collect(),
         notes: parts.notes,
         ways: parts.ways,
+        refused,
     };
     check(&goal, diagnostics);
     Some(Block::Goal(goal))
