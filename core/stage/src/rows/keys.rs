@@ -100,14 +100,7 @@ fn key_row(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> R
     let is_linked = matches!(scene.replication.link, Some(Link::Up { .. }));
     let value = chip.summary.as_ref().map_or_else(|| verbatim(&chip.value), ValueSummary::message);
     let quoted = quoted(chip.summary.as_ref());
-    // A comparison with another copy would tell what that copy has.
-    let hides_copies =
-        sources.cover.is_some_and(|it| it.hides_links || it.keys.contains(&chip.name));
-    let state = match chip.state {
-        KeyState::Stale | KeyState::Stranded if hides_copies => KeyState::Present,
-        state => state,
-    };
-    let (class, tone, (value, quoted)) = match state {
+    let (class, tone, (value, quoted)) = match chip.state {
         KeyState::Present => {
             (if is_used { "used" } else { "" }, Tone::Plain, present(sources, chip, value, quoted))
         }
