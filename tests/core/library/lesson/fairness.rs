@@ -345,7 +345,7 @@ fn the_search_accepts_a_declared_shortcut() {
 
 #[test]
 fn built_in_goals_take_the_ways_of_students() {
-    let forget = "Two nodes could";
+    let forget = "7004 and 7005 could";
     let circle = ["7000> CLUSTER SETSLOT 3443 MIGRATING 7001", "> GET {user1000}:mail"];
     let as_in_the_level = [
         "move key 7000 {user1000}:cart",
