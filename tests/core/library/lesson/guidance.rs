@@ -1,4 +1,4 @@
-//! What an open goal offers the learner: its prompt, the read that proves it, and ways to type.
+//! Guidance at an open goal: its prompt, the read that proves it, and the ways to type a tool.
 
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::RunnerRequest;
