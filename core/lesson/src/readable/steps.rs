@@ -116,7 +116,8 @@ fn syntax_of_verb(verb: &Verb) -> String {
 
 /// A usage without its bracketed groups. Options can precede a required argument, as in ZADD.
 fn without_options(usage: &str) -> String {
-    let (mut depth, mut kept) = (0_usize, String::new());
+    let mut depth = 0_usize;
+    let mut kept = String::new();
     for sign in usage.chars() {
         match sign {
             '[' => depth += 1,
