@@ -15,6 +15,15 @@ use super::common::{code, text};
 
 /// A real computer needs this after each task, for gossip and for the first copy of a replica.
 const WAIT: &str = "sleep 8";
+/// Waits until all nodes list the same ids. A source that has not yet heard of a new master refuses
+/// to migrate to it, although `--cluster check` passes, and `reshard` leaves the slot open.
+const AWAIT_GOSSIP: &str = r#"
+ids() { redis-cli -p "$1" cluster nodes | cut -d ' ' -f 1 | sort | cksum; }
+for _ in {1..60}; do
+    [ "$(for port in {7000..7006}; do ids "$port"; done | sort -u | wc -l)" = 1 ] && break
+    sleep 1
+done
+"#;
 const TABLE: &str = "redis-cli -p 7000 cluster nodes";
 const TABLE_MARK: &str = "== table";
 
@@ -75,6 +84,9 @@ fn the_solutions_reach_the_same_roles_and_slots_in_bash() {
     let mut script = String::from("ip link set lo up\n");
     for lines in solutions() {
         for line in lines {
+            if line.contains("--cluster reshard") || line.contains("--cluster del-node") {
+                script += AWAIT_GOSSIP;
+            }
             let is_asked = line.contains("--cluster create");
             let wait = if is_asked || line.starts_with("mkdir") { "" } else { "sleep 2\n" };
             script.extend([&line, "\n", wait]);
@@ -90,7 +102,8 @@ fn the_solutions_reach_the_same_roles_and_slots_in_bash() {
     let printed = text(&bash.wait_with_output().unwrap().stdout);
 
     let real = Vec::from_iter(printed.split(TABLE_MARK).skip(1).step_by(2).map(shards));
-    assert_eq!(real, Vec::from_iter(simulated().1.iter().map(|table| shards(table))));
+    let expected = Vec::from_iter(simulated().1.iter().map(|table| shards(table)));
+    assert_eq!(real, expected, "bash printed:\n{printed}");
 }
 
 #[test]
