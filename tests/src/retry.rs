@@ -5,7 +5,7 @@
 //! does not spoil every attempt, the last one waits until no other attempt runs. Calls of this
 //! module must not be nested: they would deadlock.
 
-use std::sync::{PoisonError, RwLock};
+use std::sync::{PoisonError, RwLock, RwLockWriteGuard};
 
 use crate::report::retried;
 
@@ -34,8 +34,14 @@ pub fn shared<T>(work: impl FnOnce() -> T) -> T {
 
 /// Runs `work` while no other shared or exclusive work runs.
 pub fn exclusive<T>(work: impl FnOnce() -> T) -> T {
-    let _guard = MACHINE.write().unwrap_or_else(PoisonError::into_inner);
+    let _turn = take_turn();
     work()
+}
+
+/// Waits until no shared or exclusive work runs, and keeps it out until the guard is dropped. For a
+/// test that fills the machine by itself.
+pub fn take_turn() -> RwLockWriteGuard<'static, ()> {
+    MACHINE.write().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]

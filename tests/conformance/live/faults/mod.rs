@@ -12,7 +12,7 @@ mod simulated;
 mod state;
 
 use std::collections::BTreeMap;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -20,6 +20,7 @@ use hashslot::parallel;
 use hashslot_core::node::{Profile, Version};
 use hashslot_tests::live::{can_partition, program_of};
 use hashslot_tests::report::retried;
+use hashslot_tests::retry::take_turn;
 use hashslot_tests::seeds;
 
 use kinds::FAULTS;
@@ -78,12 +79,6 @@ fn the_profile_of_another_version_differs_from_the_server() {
     let difference = results[1].as_ref().expect("Redis 7.0 differs from the profile of 8.0");
     println!("{difference}");
     assert!(difference.starts_with("round 1 differs:\n  real "));
-}
-
-/// Keeps the tests of this file from running at the same time.
-fn take_turn() -> MutexGuard<'static, ()> {
-    static TURN: Mutex<()> = Mutex::new(());
-    TURN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn compare(version: Version) {

@@ -20,6 +20,7 @@ use hashslot_core::base::SimRng;
 use hashslot_tests::compat::has_redis_cli;
 use hashslot_tests::live::program;
 use hashslot_tests::report::retried;
+use hashslot_tests::retry::take_turn;
 use hashslot_tests::seeds;
 
 use operations::OPERATIONS;
@@ -36,6 +37,7 @@ const START_INTERVAL: Duration = Duration::from_millis(400);
 #[test]
 fn random_operations_leave_the_same_slots_and_roles_as_the_real_tool() {
     let Some(program) = program().filter(|_| has_redis_cli()) else { return };
+    let _turn = take_turn();
     let (begun, gate) = (Instant::now(), Mutex::new(()));
     let seeds: Vec<u64> = seeds::selected(SEQUENCES).collect();
     let results = parallel::map(&seeds, CONCURRENCY, |&seed| {
@@ -67,6 +69,7 @@ fn random_operations_leave_the_same_slots_and_roles_as_the_real_tool() {
 #[test]
 fn one_slot_more_is_a_difference() {
     let Some(program) = program().filter(|_| has_redis_cli()) else { return };
+    let _turn = take_turn();
     let mut pair = Pair::start(&program, 0, 3).unwrap();
     pair.apply("$ redis-cli --cluster create 127.0.0.1:{7000..7002} --cluster-yes").unwrap();
     let reshard = |slots: u16| {
