@@ -19,6 +19,13 @@ const GENERATED: u64 = 500;
 
 type Services = BTreeMap<String, BTreeSet<String>>;
 
+/// A project as Compose reads it.
+struct Config {
+    services: Services,
+    /// The name of each network, by its key in the file. Keys with one name are one network.
+    network_names: BTreeMap<String, String>,
+}
+
 #[test]
 #[ignore = "make conformance runs it"]
 fn slow_samples_are_read_as_compose_reads_them() {
@@ -67,23 +74,32 @@ fn compare(name: &str, texts: &[String]) {
     assert!(accepted * 3 > texts.len() * 2, "Compose accepts only {accepted}");
 }
 
-fn difference(own: Option<Services>, real: Result<Services, String>) -> Option<String> {
-    let lines = |services: Services| -> BTreeSet<String> {
-        let all = services.iter();
-        all.flat_map(|(name, facts)| facts.iter().map(move |fact| format!("{name} {fact}")))
-            .collect()
-    };
-    match (own.map(lines), real.map(lines)) {
+fn difference(own: Option<Services>, real: Result<Config, String>) -> Option<String> {
+    match (own, real) {
         (None, Err(_)) => None,
         (None, Ok(_)) => Some("not read".to_owned()),
         (Some(_), Err(error)) => Some(error),
-        (Some(own), Ok(real)) => {
+        (Some(own), Ok(config)) => {
+            let [own, real] = [&own, &config.services].map(|it| lines(it, &config.network_names));
             (own != real).then(|| format!("{:?}, but Compose has {:?}", &own - &real, &real - &own))
         }
     }
 }
 
-fn ask_compose(folder: &Path, inputs: &[Input]) -> Result<Services, String> {
+/// Returns one line for each fact, with the names of the networks in place of their keys.
+fn lines(services: &Services, network_names: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let line = |service: &str, fact: &str| {
+        let mut words = Vec::from_iter(fact.split(' '));
+        if let ["network" | "alias", key, ..] = words.as_mut_slice() {
+            *key = network_names.get(*key).map_or(*key, String::as_str);
+        }
+        format!("{service} {}", words.join(" "))
+    };
+    let all = services.iter();
+    all.flat_map(|(service, facts)| facts.iter().map(|fact| line(service, fact))).collect()
+}
+
+fn ask_compose(folder: &Path, inputs: &[Input]) -> Result<Config, String> {
     _ = fs::remove_dir_all(folder);
     for Input { name, text } in inputs {
         fs::create_dir_all(folder.join(name).parent().unwrap()).unwrap();
@@ -107,8 +123,12 @@ fn ask_compose(folder: &Path, inputs: &[Input]) -> Result<Services, String> {
     let json = String::from_utf8(output.stdout).unwrap();
     let json = json.replace(&format!("{root}/"), "").replace(root, "").replace("$$", "$");
     let project: Value = serde_json::from_str(&json).unwrap();
+
     let services = entries(&project["services"]);
-    Ok(services.map(|(name, service)| (name.clone(), facts(service, &project))).collect())
+    let services = services.map(|(name, service)| (name.clone(), facts(service, &project)));
+    let networks = entries(&project["networks"]);
+    let names = networks.map(|(key, network)| (key.clone(), text(&network["name"]).to_owned()));
+    Ok(Config { services: services.collect(), network_names: names.collect() })
 }
 
 fn facts(service: &Value, project: &Value) -> BTreeSet<String> {
