@@ -27,7 +27,7 @@ window.inspection ??= (() => {
     const texts = all("#stage text, #track text").map((text) => [text, letters(text)]);
     const opaque = all("#stage .frame, #stage .pill rect, .layers .layer, .layers summary, .corner button")
       .filter(isSeen)
-      .map((shape) => [shape.closest(".node, .client, .card-shape, .pill") ?? shape, box(shape)]);
+      .map((shape) => [shape.closest(".node, .client, .card-shape, .pill, .stream") ?? shape, box(shape)]);
     for (const [index, [text, area]] of texts.entries()) {
       for (const [other, otherArea] of texts.slice(0, index)) {
         if (overlaps(area, otherArea)) yield `${name(text)} covers ${name(other)}`;
