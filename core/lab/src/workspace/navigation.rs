@@ -58,12 +58,12 @@ impl Workspace {
             Filter::Moments => moments.is_moment(position),
         };
         let found = match (direction, self.cursor.position) {
-            // If the cursor is between two events, `here` is the position of the earlier event.
-            (_, Some(here)) => view::next_shown(trace, here, direction, is_shown),
-            (Direction::Forward, None) => {
-                let mut later = self.until()..trace.len();
+            (Direction::Forward, _) => {
+                let mut later = self.first_ahead()..trace.len();
                 later.find(|&at| trace.get(at).is_some_and(|event| is_shown(at, event)))
             }
+            // If the cursor is between two events, `here` is the position of the earlier event.
+            (Direction::Back, Some(here)) => view::next_shown(trace, here, direction, is_shown),
             (Direction::Back, None) => None,
         };
         match found {
@@ -74,6 +74,14 @@ impl Workspace {
                 self.move_cursor(ViewCursor { position: None, at });
             }
         }
+    }
+
+    /// The position of the first event that lies ahead of the cursor.
+    ///
+    /// After a wait, the cursor names the last notable event. The story can have stops between that
+    /// event and the displayed time, and showing one of them would turn the clock back.
+    pub(crate) fn first_ahead(&self) -> usize {
+        self.until().max(self.player.session().trace().at(self.cursor.at))
     }
 
     pub(crate) fn show_event(&mut self, position: usize) {

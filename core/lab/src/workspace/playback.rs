@@ -79,7 +79,8 @@ impl Workspace {
         let layers = self.player.lesson().layers();
         let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
 
-        let Some(next) = (self.until()..end).find(|&at| moments.is_story_for(at, layers)) else {
+        let mut ahead = self.first_ahead()..end;
+        let Some(next) = ahead.find(|&at| moments.is_story_for(at, layers)) else {
             return self.catch_up();
         };
         let event = trace.get(next).filter(|_| layers.has(Layer::Opinions));

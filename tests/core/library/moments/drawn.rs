@@ -74,7 +74,9 @@ impl Viewer {
     pub fn play(&mut self, mut look: impl FnMut(&mut Viewer, Option<&Predict>)) {
         loop {
             while !self.shown.is_caught_up {
+                let before = self.shown.elapsed;
                 self.ask(RequestKind::Advance);
+                assert!(self.shown.elapsed >= before, "the clock turns back: {}", self.caption());
                 look(self, None);
             }
             let next = match self.shown.lesson.ask {
