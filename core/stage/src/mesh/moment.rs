@@ -14,7 +14,8 @@ use crate::{Font, Markup};
 
 const FONT: f64 = 11.5;
 
-pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> Markup {
+/// Returns the drawing, and the areas of its labels.
+pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> (Markup, Vec<Rect>) {
     let client = Rect::around(circle.area.centre(), 62.0, 26.0);
     let place = |party: &Party| match party {
         Party::Node(port) => circle.area_of(*port),
@@ -32,7 +33,7 @@ pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> Markup {
         labels.reserve(client);
     }
 
-    let mut said = Vec::new();
+    let (mut said, mut label_areas) = (Vec::new(), Vec::new());
     let arrows = messages.iter().map(|message| {
         let (from, to) = (place(&message.from), place(&message.to));
         let (start, end) = (edge(from, to.centre()), edge(to, from.centre()));
@@ -44,12 +45,13 @@ pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> Markup {
         let side = if start.y + end.y < 2.0 * client.centre().y { 1.0 } else { -1.0 };
         let beside_client = Route::from(client.centre().plus(0.0, side * client.height()));
         let place = if message.is_named { &route } else { &beside_client };
-        let label = is_new.then(|| labels.pill(&message.label.render(pen.locale), place));
+        let label = is_new.then(|| labels.pill(&message.label.render(pen.locale), place)).flatten();
+        label_areas.extend(label.as_ref().map(|label| label.area));
         group(&["message", class(message.kind)])
             .with(Attribute::DataWhat, &message.text)
             .child(path(&["line"], route.path()).with(Attribute::PathLength, "1"))
             .child(path(&["tip"], route.head(10.0)))
-            .child(label.flatten().map(|label| pill(&label)))
+            .child(label.map(|label| pill(&label)))
     });
     let arrows = decorative(arrows);
 
@@ -60,7 +62,7 @@ pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> Markup {
         name,
         "middle",
     ));
-    Markup::List(vec![decorative(has_client.then_some(card)), arrows])
+    (Markup::List(vec![decorative(has_client.then_some(card)), arrows]), label_areas)
 }
 
 /// The point at which the line from the centre of `area` to `toward` leaves it.

@@ -43,7 +43,9 @@ pub fn draw(pen: Pen, mesh: &Mesh, scene: Option<&Scene>, area: Rect, has_menus:
     let nodes = mesh.nodes.iter().map(|node| {
         circle.node(pen, node, has_menus, moment.is_some_and(|moment| moment.is_actor(node.port)))
     });
-    let notes = mesh.nodes.iter().filter_map(|node| circle.note(pen, node));
+    let (messages, labels) = scene.map(|scene| moment::draw(pen, &circle, scene)).unzip();
+    let labels = labels.unwrap_or_default();
+    let notes = mesh.nodes.iter().filter_map(|node| circle.note(pen, node, &labels));
 
     Markup::List(vec![
         path(&["bus-links", density], circle.lines(links)).into(),
@@ -53,7 +55,7 @@ pub fn draw(pen: Pen, mesh: &Mesh, scene: Option<&Scene>, area: Rect, has_menus:
         group(&["nodes"]).children(nodes).into(),
         group(&["notes"]).decorative().children(notes).into(),
         circle.subject_label(pen).into(),
-        scene.map(|scene| moment::draw(pen, &circle, scene)).into(),
+        messages.into(),
     ])
 }
 
@@ -159,7 +161,10 @@ impl<'a> Circle<'a> {
     }
 
     /// The words below a node that has forgotten the subject, with a bar for the rest of its ban.
-    fn note(&self, pen: Pen, node: &MeshNode) -> Option<Element> {
+    ///
+    /// A small circle has no room for both a note and one of the moment's `labels`. The note then
+    /// gives way, because the panel of the curve also tells of the ban.
+    fn note(&self, pen: Pen, node: &MeshNode, labels: &[Rect]) -> Option<Element> {
         let (state, words) = state_of(node, self.mesh.news, false);
         if state != FORGOT || self.node.width < LABELLED_MIN {
             return None;
@@ -173,6 +178,11 @@ impl<'a> Circle<'a> {
         let area = self.area_of(node.port);
         let line = Rect::around(Point::new(area.x_at(0.5), area.bottom + 13.0), 150.0, 12.0);
         let rail = Rect { top: line.bottom + 3.0, bottom: line.bottom + 7.0, ..area };
+        let letters = Rect::around(line.centre(), pen.width(&words, Font::Sans, 12.0), 12.0);
+        if labels.iter().any(|label| label.overlaps(letters.union(rail))) {
+            return None;
+        }
+
         let ban = node.ban.map(|left| {
             let part = left.millis() as f64 / BLACKLIST_TTL.millis() as f64;
             let level = Rect { right: rail.x_at(part), ..rail };
