@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lab::RequestKind;
+use hashslot_core::lab::{BUILTIN_LESSONS, RequestKind};
+use hashslot_stage::geometry::{Rect, Size};
 use hashslot_stage::markup::Attribute;
-use hashslot_view::Milestone;
 use hashslot_view::scene::Phase;
+use hashslot_view::{Direction, Milestone};
 
-use super::drawn::{DESKTOP, Part, Viewer};
+use super::drawn::{DESKTOP, PHONE, Part, Viewer};
 
 const CLUSTER: &str = "masters: 3, replicas: 1, node-timeout: 5s, seed: 7";
 
@@ -98,6 +99,15 @@ fn playback_lets_the_node_timeout_run() {
     }
     assert_eq!(waits.len(), 19);
     assert!(waits.iter().all(|wait| *wait < SimDuration::from_millis(300)), "{waits:?}");
+}
+
+#[test]
+fn step_goes_on_from_the_middle_of_a_wait() {
+    let mut viewer = Viewer::of_run(CLUSTER, "opinions", &["$ kill 7001", "$ run 12s"]);
+    let elapsed = SimDuration::from_secs(4);
+    viewer.ask(RequestKind::Seek { elapsed });
+    viewer.step(Direction::Forward);
+    assert!(viewer.shown.elapsed > elapsed, "{}", viewer.caption());
 }
 
 #[test]
@@ -202,6 +212,32 @@ fn gossip_takes_one_step_for_each_node_and_forgetting_looks_different() {
     assert_eq!(count(forgotten, "forgot"), 1);
     assert_says(forgotten, "forgot, ban: 60 s");
     assert_says(&steps.last().unwrap().1, "It was back 6");
+}
+
+#[test]
+fn no_label_lies_over_the_time_of_a_ban() {
+    let area = |part: &Part| {
+        let [x, y, width, height] =
+            [Attribute::X, Attribute::Y, Attribute::Width, Attribute::Height]
+                .map(|name| part.get(name).parse().unwrap());
+        Rect::at(x, y, width, height)
+    };
+
+    let lesson = BUILTIN_LESSONS.iter().find(|lesson| lesson.id == "gossip").unwrap();
+    let mut compared = 0;
+    Viewer::open(lesson.source).play(|viewer, _| {
+        for size in [DESKTOP, PHONE, Size { height: 290.0, ..PHONE }] {
+            let mesh = viewer.draw_mesh(size).unwrap();
+            for rail in mesh.all("notes")[0].all("rail") {
+                let with_time = area(rail).union(area(rail).moved(0.0, -15.0));
+                for pill in mesh.all("pill") {
+                    assert!(!area(&pill.children()[0]).overlaps(with_time), "{}", viewer.caption());
+                    compared += 1;
+                }
+            }
+        }
+    });
+    assert!(compared > 0);
 }
 
 #[test]
