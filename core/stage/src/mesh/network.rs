@@ -170,15 +170,20 @@ impl<'a> Circle<'a> {
             return None;
         }
 
-        let words = match self.area.width() >= WITH_NOTES {
+        // Neighbours at the top or the bottom of the circle have their notes side by side.
+        let width = |words: &Message| pen.width(words, Font::Sans, 12.0);
+        let spacing = self.places.get(1).map_or(f64::MAX, |next| next.distance(self.places[0]));
+        let words = match self.area.width() >= WITH_NOTES && width(&words) + 6.0 <= spacing {
             true => words,
             false => message!("{time}", time = duration(node.ban?)),
         };
 
         let area = self.area_of(node.port);
-        let line = Rect::around(Point::new(area.x_at(0.5), area.bottom + 13.0), 150.0, 12.0);
+        let half = width(&words) / 2.0;
+        let x = area.x_at(0.5).min(self.area.right - half).max(self.area.left + half);
+        let line = Rect::around(Point::new(x, area.bottom + 13.0), 150.0, 12.0);
         let rail = Rect { top: line.bottom + 3.0, bottom: line.bottom + 7.0, ..area };
-        let letters = Rect::around(line.centre(), pen.width(&words, Font::Sans, 12.0), 12.0);
+        let letters = Rect::around(line.centre(), width(&words), 12.0);
         if labels.iter().any(|label| label.overlaps(letters.union(rail))) {
             return None;
         }

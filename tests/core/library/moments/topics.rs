@@ -4,8 +4,9 @@ use std::collections::BTreeSet;
 
 use hashslot_core::base::SimDuration;
 use hashslot_core::lab::{BUILTIN_LESSONS, RequestKind};
-use hashslot_stage::geometry::{Rect, Size};
+use hashslot_stage::geometry::{Point, Rect, Size};
 use hashslot_stage::markup::Attribute;
+use hashslot_stage::{EstimatedWidths, Font, TextMeasure};
 use hashslot_view::scene::Phase;
 use hashslot_view::{Direction, Milestone};
 
@@ -238,6 +239,37 @@ fn no_label_lies_over_the_time_of_a_ban() {
         }
     });
     assert!(compared > 0);
+}
+
+#[test]
+fn the_notes_of_a_ban_stay_on_the_stage_and_apart() {
+    let lesson = BUILTIN_LESSONS.iter().find(|lesson| lesson.id == "gossip").unwrap();
+    let mut most = 0;
+    Viewer::open(lesson.source).play(|viewer, _| {
+        for (width, height) in [(390.0, 340.0), (500.0, 340.0), (700.0, 800.0), (946.0, 800.0)] {
+            let size = Size { width, height };
+            let mesh = viewer.draw_mesh(size).unwrap();
+            let notes: Vec<Rect> =
+                mesh.all("notes")[0].all("middle").into_iter().map(letters).collect();
+            most = most.max(notes.len());
+
+            for (index, note) in notes.iter().enumerate() {
+                let is_apart = !notes[..index].iter().any(|other| other.overlaps(*note));
+                assert!(
+                    is_apart && note.is_inside(Rect::of(size)),
+                    "{size:?}: {}",
+                    viewer.caption()
+                );
+            }
+        }
+    });
+    assert_eq!(most, 6);
+}
+
+/// The area of a centred text of 12 px.
+fn letters(text: &Part) -> Rect {
+    let [x, y] = [Attribute::X, Attribute::Y].map(|name| text.get(name).parse().unwrap());
+    Rect::around(Point::new(x, y), EstimatedWidths.width(Font::Sans, &text.text(), 12.0), 12.0)
 }
 
 #[test]
