@@ -87,8 +87,9 @@ window.inspection ??= (() => {
     async play(pictures) {
       await pageClock.settle();
       for (let count = 0; count < pictures; count += 1) {
-        // Scrolling is noticed in the next frame.
-        if (!one("#primary.skip")) await new Promise(requestAnimationFrame).then(pageClock.settle);
+        // Scrolling and resizing are noticed in the next frame, and can render the stage again.
+        // Firefox can report wrong boxes for SVG text that it has not painted yet.
+        if (!one("#primary.skip")) await pageClock.settleLayout();
         const crash = one("#crash pre");
         if (crash) throw new Error(`the page has crashed: ${crash.textContent}`);
         recorder.sample();
