@@ -33,7 +33,8 @@ pub fn draw(pen: Pen, circle: &Circle, scene: &Scene) -> (Markup, Vec<Rect>) {
         labels.reserve(client);
     }
 
-    let (mut said, mut label_areas) = (Vec::new(), Vec::new());
+    let mut said = Vec::new();
+    let mut label_areas = Vec::new();
     let arrows = messages.iter().map(|message| {
         let (from, to) = (place(&message.from), place(&message.to));
         let (start, end) = (edge(from, to.centre()), edge(to, from.centre()));
