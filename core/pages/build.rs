@@ -1,7 +1,7 @@
 //! Generates `texts.rs` in `OUT_DIR`: the glossary, and a table of files for each folder of texts.
 //!
 //! A packaged crate can hold only its own folder, so `texts` has symlinks into the repository,
-//! unless git creates none.
+//! unless git creates none. `released` has the texts that have changed since their release.
 
 #![allow(clippy::disallowed_methods, reason = "a build script reads and writes files")]
 
@@ -30,15 +30,17 @@ fn main() -> io::Result<()> {
         println!("cargo::rerun-if-changed={}", folder.display());
         code += &format!("const {table}: Table = {};\n", table_of(&folder, extension)?);
     }
-    let releases = root.join("tests/released");
-    println!("cargo::rerun-if-changed={}", releases.display());
+
+    let releases = here.join("released");
+    println!("cargo::rerun-if-changed=released");
     code += "const RELEASED: &[(&str, [Table; 3])] = &[\n";
     for commit in names_in(&releases)? {
         let folders = ["answers", "claims", "errors"].map(|name| releases.join(&commit).join(name));
-        if folders[0].is_dir() {
-            let [answers, claims, errors] = folders.map(|folder| table_of(&folder, ".md"));
-            code += &format!("({commit:?}, [{}, {}, {}]),\n", answers?, claims?, errors?);
-        }
+        let [answers, claims, errors] = folders.map(|folder| match folder.is_dir() {
+            true => table_of(&folder, ".md"),
+            false => Ok("&[]".to_owned()),
+        });
+        code += &format!("({commit:?}, [{}, {}, {}]),\n", answers?, claims?, errors?);
     }
     code += "];\n";
     fs::write(out.join("texts.rs"), code)

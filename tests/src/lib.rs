@@ -34,6 +34,6 @@ pub mod wait;
 
 pub use binary::binary;
 pub use hashslot_core_tests::{
-    cluster_manager, commands, external_clients, layouts, messages, random_steps, released, report,
-    root, scripts, seeds, shape, translations, trials,
+    cluster_manager, commands, external_clients, layouts, messages, random_steps, released,
+    released_texts, report, root, scripts, seeds, shape, translations, trials,
 };

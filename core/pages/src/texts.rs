@@ -23,7 +23,7 @@ pub fn answer_texts() -> impl Iterator<Item = AnswerText> {
     texts_of([ANSWERS, CLAIMS, ERRORS])
 }
 
-/// Iterates over the texts of all releases, each with the commit of its release.
+/// Iterates over the texts that have changed since a release, each with the commit of that release.
 pub fn released_answers() -> impl Iterator<Item = (&'static str, AnswerText)> {
     RELEASED.iter().flat_map(|&(commit, tables)| texts_of(tables).map(move |text| (commit, text)))
 }

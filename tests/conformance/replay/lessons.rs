@@ -17,17 +17,17 @@ use hashslot::real::{ServerBinary, TargetKind};
 use hashslot_core::Version;
 use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
 use hashslot_core::lesson::FrontMatter;
-use hashslot_tests::binary;
 use hashslot_tests::live::engine::{HELPER_IMAGE, HELPER_VAR, docker, image};
 use hashslot_tests::live::stand_in::{Engine, StandIn};
 use hashslot_tests::live::{can_partition, needs_newer_server, program};
 use hashslot_tests::real::version;
 use hashslot_tests::report::skip;
 use hashslot_tests::retry::retry;
+use hashslot_tests::{binary, released_texts};
 use serde_json::Value;
 
 use super::common::text;
-use super::playable::{can_play, documented_results, released_lessons};
+use super::playable::{PLAYABLE_RELEASE, can_play, documented_results};
 
 /// The number of lessons that run concurrently on a target.
 const CONCURRENCY: usize = 3;
@@ -192,7 +192,7 @@ fn all_levels_and_lessons_are_equal_on_processes_without_root() {
 fn released_lessons_4_and_24_are_equal_in_containers() {
     let Some(_) = docker() else { return };
     let paths = ["04-from-outside.md", "24-running-it-for-real.md"]
-        .map(|file| released_lessons().join(file).display().to_string());
+        .map(|file| released_texts::lesson(PLAYABLE_RELEASE, file).path().display().to_string());
     assert_all_equal(&paths.each_ref().map(String::as_str), TargetKind::Docker);
 }
 

@@ -4,7 +4,6 @@
 //! from these rules fails there.
 
 use std::fs;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use hashslot::real::TargetKind;
@@ -13,7 +12,7 @@ use hashslot_core::Version;
 use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_core::lesson::Lesson;
 use hashslot_core::sim::step::{AddressStep, Line, Step, WorkStep};
-use hashslot_tests::root;
+use hashslot_tests::{released_texts, root};
 
 use super::common::source;
 
@@ -24,10 +23,8 @@ pub fn can_play(source: &str, on: TargetKind) -> bool {
         && (on == TargetKind::Processes || lesson.front.version == Version::default())
 }
 
-/// The folder with the lessons of 6928b8e, each of which played on both targets.
-pub fn released_lessons() -> PathBuf {
-    root().join("tests/released/6928b8e/lessons")
-}
+/// A release of which every lesson played on both targets.
+pub const PLAYABLE_RELEASE: &str = "6928b8e";
 
 /// The section of docs/real-clusters.md with the results of the replays.
 pub fn documented_results() -> String {
@@ -85,12 +82,11 @@ fn a_step_can_cost_a_lesson_its_targets() {
 
 #[test]
 fn no_lesson_of_a_release_has_lost_a_target() {
-    for entry in fs::read_dir(released_lessons()).unwrap() {
-        let path = entry.unwrap().path();
-        let today = BUILTIN_LESSONS.iter().find(|lesson| path.ends_with(lesson.file));
-        let today = today.unwrap_or_else(|| panic!("{} is not built in", path.display()));
+    for text in released_texts::of(PLAYABLE_RELEASE, "lessons") {
+        let today = BUILTIN_LESSONS.iter().find(|lesson| lesson.file == text.file);
+        let today = today.unwrap_or_else(|| panic!("{} is not built in", text.file));
         for on in TargetKind::ALL {
-            assert!(can_play(&fs::read_to_string(&path).unwrap(), on), "{path:?} on {on}");
+            assert!(can_play(&text.source(), on), "{text:?} on {on}");
             assert!(can_play(today.source, on), "{} no longer plays on {on}", today.file);
         }
     }

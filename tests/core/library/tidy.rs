@@ -6,6 +6,7 @@ use std::fs;
 use std::net::Ipv4Addr;
 
 use hashslot_core_tests::messages::untranslated;
+use hashslot_core_tests::released_texts::ARCHIVES;
 use hashslot_core_tests::tracked;
 
 /// A banned text, where the ban applies, and the advice to give.
@@ -108,7 +109,7 @@ fn files() -> Vec<File> {
     });
     let is_exempt = |file: &File| {
         file.name() == "Cargo.lock"
-            || file.is_in("core/catalogue/released/")
+            || ARCHIVES.iter().any(|folder| file.is_in(folder))
             || file.path == "tests/core/library/tidy.rs"
     };
     let files: Vec<File> = files.filter(|file| !is_exempt(file)).collect();

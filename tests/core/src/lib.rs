@@ -11,6 +11,7 @@ pub mod layouts;
 pub mod messages;
 pub mod random_steps;
 pub mod released;
+pub mod released_texts;
 pub mod report;
 pub mod scripts;
 pub mod seeds;

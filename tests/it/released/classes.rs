@@ -9,7 +9,7 @@ use hashslot_core::lab::class::{
 };
 use hashslot_core::lab::{BuiltinLesson, own_key};
 use hashslot_tests::class::{ClassServer, GOAL, LESSON, PREDICTION, QUIZ, place, vote, with_goal};
-use hashslot_tests::{binary, root};
+use hashslot_tests::{binary, released_texts, root};
 use serde::{Deserialize, Serialize};
 
 use super::{assert_state, new_release, read, stored};
@@ -84,10 +84,11 @@ fn a_released_journal_and_hand_in_give_the_marks_without_more_options() {
 /// Such a journal has only the id of a lesson. The catalogue lists a text under one release only.
 #[test]
 fn a_journal_without_texts_gets_those_of_its_release() {
-    let texts = ["lessons", "incidents"].map(|kind| stored(kind, "md")).concat();
-    for path in texts.iter().filter(|path| path.iter().any(|part| part == "3bca6030")) {
-        let (_, id) = path.file_stem().unwrap().to_str().unwrap().split_once('-').unwrap();
-        assert_eq!(BuiltinLesson::of_first_class_release(id).unwrap().source, read(path));
+    for text in
+        ["lessons", "incidents"].iter().flat_map(|kind| released_texts::of("3bca6030", kind))
+    {
+        let (_, id) = text.file.trim_end_matches(".md").split_once('-').unwrap();
+        assert_eq!(BuiltinLesson::of_first_class_release(id).unwrap().source, text.source());
     }
 }
 

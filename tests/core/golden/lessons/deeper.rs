@@ -1,15 +1,13 @@
 //! The lessons that the levels link to are short, and leave the faults to the learner.
 
-use std::fs;
-
 use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
-use hashslot_core_tests::root;
+use hashslot_core_tests::released_texts;
 
 use super::{LessonFile, form};
 
 /// The last release whose lessons repeated the levels.
-const BASELINE: &str = "tests/released/27465941/lessons";
+const BASELINE: &str = "27465941";
 const PRESSES_PER_GOAL_MAX: usize = 2;
 
 pub fn assert_linked_lessons() {
@@ -23,7 +21,7 @@ pub fn assert_linked_lessons() {
 }
 
 fn assert_a_third_shorter(file: &LessonFile) {
-    let released = fs::read_to_string(root().join(BASELINE).join(&file.name)).unwrap();
+    let released = released_texts::lesson(BASELINE, &file.name).source();
     let (before, now) = (visible_words(&released), visible_words(&file.source));
     assert!(3 * now <= 2 * before, "{}: {now} words, and {before} in {BASELINE}", file.name);
 }

@@ -1,11 +1,10 @@
 //! The marks of goals and tasks: what happened counts, and the test finds unfair exercises.
 
-use std::fs;
 use std::sync::Arc;
 
 use hashslot_core::lab::{Check, Player, RequestKind, ViewState};
 use hashslot_core::lesson::{Block, Finding, Flaw, Goal, Lesson, RunnerRequest};
-use hashslot_core_tests::root;
+use hashslot_core_tests::released_texts;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::format::Scheme;
 use hashslot_lesson::judge::checklist::Wording;
@@ -324,8 +323,8 @@ fn the_attack_warns_if_only_the_authors_form_is_allowed() {
 
 #[test]
 fn the_attack_finds_the_wrong_node_in_the_released_gossip() {
-    let file = root().join("tests/released/62058529/lessons/06-gossip.md");
-    let released = Lesson::parse("06-gossip.md", &fs::read_to_string(file).unwrap()).unwrap();
+    let text = released_texts::lesson("62058529", "06-gossip.md");
+    let released = Lesson::parse(&text.file, &text.source()).unwrap();
     let player = Player::test(released.into());
     let wanted = "this goal names 7006, but `7004> CLUSTER FORGET <id 7000>` meets it too";
 

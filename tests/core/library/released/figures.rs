@@ -6,7 +6,7 @@ use std::fs;
 use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core_tests::root;
 use hashslot_lab::reading::{Collection, Moment, PageId};
-use hashslot_pages::{Article, Figure, Options, Page, Site, answer_texts, figure_mistakes};
+use hashslot_pages::{Article, Figure, Options, Page, Site, figure_mistakes};
 
 use super::{assert_state, new_release, read, stored};
 
@@ -125,11 +125,6 @@ fn a_link_to_a_figure_leads_to_the_same_step() {
         let lines: BTreeSet<_> = figures.map(|figure| figure.moment().fragment() + "\n").collect();
         fs::create_dir_all(&folder).unwrap();
         fs::write(folder.join("links.txt"), String::from_iter(lines)).unwrap();
-        for text in answer_texts() {
-            let folder = folder.with_file_name(text.id.collection.folder());
-            fs::create_dir_all(&folder).unwrap();
-            fs::write(folder.join(text.file), text.source).unwrap();
-        }
     }
     let lists = stored("figures", "txt");
     assert!(!lists.is_empty());

@@ -4,6 +4,7 @@ mod figures;
 mod goals;
 mod state;
 mod stored;
+mod texts;
 mod writer;
 
 #[rustfmt::skip]
@@ -19,7 +20,6 @@ mod program_6928b8e;
 #[path = "../../../released/cd5da01/program.rs"]
 mod program_cd5da01;
 
-use hashslot_core::lab::BuiltinLesson;
 use hashslot_core_tests::released::{
     assert_state, new_release, read, releases, state_beside, stored, update_state,
 };
@@ -42,23 +42,4 @@ fn a_program_written_against_3bca6030_runs() {
 #[test]
 fn a_program_written_against_27465941_runs() {
     program_27465941::main();
-}
-
-/// A link names a built-in text by its checksum, so the program must have every released one.
-#[test]
-fn the_catalogue_has_the_text_of_every_released_lesson() {
-    let mut missing = Vec::new();
-    for path in ["lessons", "levels", "incidents"].iter().flat_map(|kind| stored(kind, "md")) {
-        let stem = path.file_stem().unwrap().to_str().unwrap();
-        let Some((_, id)) = stem.split_once('-').filter(|(it, _)| it.parse::<u16>().is_ok()) else {
-            continue;
-        };
-
-        let source = read(&path);
-        let mut known = BuiltinLesson::all().chain(BuiltinLesson::released(id));
-        if !known.any(|lesson| lesson.source == source) {
-            missing.push(path.clone());
-        }
-    }
-    assert!(missing.is_empty(), "copy these to core/catalogue/released: {missing:#?}");
 }

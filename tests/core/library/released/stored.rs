@@ -1,7 +1,7 @@
 //! Data stored by a released version opens to the same run and the same position.
 //!
 //! `released/<commit>/` holds that release's output: links, saved runs, browser progress, results,
-//! findings, diagnoses, drafts, and its lessons. Next to a file is the state that it opened to.
+//! findings, diagnoses and drafts. Next to a file is the state that it opened to.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -11,8 +11,8 @@ use hashslot_core::lab::authoring::Draft;
 use hashslot_core::lab::{BuiltinLesson, Pause, Player, RequestKind, ResponseKind, paste_link};
 use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
 use hashslot_core::sim::session::{Ending, Session};
-use hashslot_core_tests::root;
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_core_tests::{released_texts, root};
 
 use super::state::{DraftState, FinalState, State, is_corrected};
 use super::{assert_state, read, releases, state_beside, stored, update_state};
@@ -83,9 +83,11 @@ fn the_pending_answers_of_a_link_count_when_their_questions_are_reached() {
 /// Plays each text once, and not those that are still built in: other tests play these.
 #[test]
 fn a_stored_lesson_is_still_right() {
-    let lessons = ["lessons", "levels", "incidents", "findings", "figures"]
-        .map(|kind| stored(kind, "md"))
-        .concat();
+    let mut lessons =
+        ["lessons", "levels", "findings", "figures"].map(|kind| stored(kind, "md")).concat();
+    let mut texts = released_texts::all();
+    texts.retain(|text| ["lessons", "levels", "incidents", "workshops"].contains(&&*text.kind));
+    lessons.extend(texts.iter().map(|text| text.path().to_owned()));
     assert!(lessons.len() >= 148, "{} lessons", lessons.len());
     let mut played: BTreeSet<String> =
         BuiltinLesson::all().map(|builtin| builtin.source.to_owned()).collect();

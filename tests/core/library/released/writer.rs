@@ -66,9 +66,8 @@ struct Writer {
 }
 
 impl Writer {
-    /// Stores a lesson, the link to its end, and its progress. Returns the link.
+    /// Stores the link to the end of a lesson, and its progress. Returns the link.
     fn lesson(&mut self, builtin: &BuiltinLesson) -> String {
-        self.store("lessons", builtin.file, builtin.source);
         let mut page = TestLab::at(builtin.id);
         page.play_until(|shown| shown.lesson.done.len() >= 2);
         let begun = page.link();
@@ -84,9 +83,8 @@ impl Writer {
         done
     }
 
-    /// Stores a level, the link to its solution, and its progress. Returns the link.
+    /// Stores the link to the solution of a level, and its progress. Returns the link.
     fn level(&mut self, builtin: &BuiltinLesson) -> String {
-        self.store("levels", builtin.file, builtin.source);
         let mut page = TestLab::at(builtin.id);
         let solved = Player::test(Lesson::parse(builtin.file, builtin.source).unwrap().into());
         let chosen = solved.challenge().map(|state| state.chosen).unwrap_or_default();
@@ -113,9 +111,8 @@ impl Writer {
         done
     }
 
-    /// Stores an incident, the link to its end, and its progress. Returns the link.
+    /// Stores the link to the end of an incident, and its progress. Returns the link.
     fn incident(&mut self, builtin: &BuiltinLesson) -> String {
-        self.store("incidents", builtin.file, builtin.source);
         let mut page = TestLab::at(builtin.id);
         page.shown(RequestKind::Incident(IncidentRequest::Start { seed: 1 }));
         page.print("7000> ROLE");
