@@ -165,6 +165,19 @@ async fn a_level_that_was_won_before_it_had_a_challenge_stays_won() {
     page.find("[data-key=a-server-dies][data-state=done]").await;
 }
 
+#[tokio::test]
+async fn a_sandbox_that_was_left_paused_opens_paused() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let paths = files_named("progress.json");
+    let path = paths.iter().find(|path| path.ends_with("448b81c9/progress.json")).unwrap();
+    let kept = json!({ "localStorage": read(path).parse::<Value>().unwrap() });
+
+    let page = blank(&browser).await;
+    let server = restore(&page, &Build::of_site(), &kept, "localStorage").await;
+    page.goto(&format!("{}#sandbox", server.url)).await;
+    page.wait_for_text("body", "The clock stands still. Press Play.").await;
+}
+
 /// Wins the second and the sixth level, and stores the browser's storage and the link to the stars.
 async fn store_stars(browser: &Browser, build: &Build, path: &Path) {
     let server = BuildServer::start(build);

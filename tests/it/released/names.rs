@@ -117,6 +117,7 @@ fn the_fields_of_json_stay() {
         &["results", "tests/released/27465941/results", "--json"],
         &["results", "tests/released/b88f95fd/results", "--json"],
         &["results", "tests/released/62058529/results", "--json"],
+        &["results", "tests/released/448b81c9/results", "--json"],
         &["run", "where-is-my-key", "--json"],
         &["sweep", "replicas", "1", "--runs", "2", "--json"],
     ] {

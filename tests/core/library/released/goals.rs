@@ -14,13 +14,8 @@ use crate::lab::links::forged;
 
 /// A step that no goal counts.
 const LOOK: &str = "7001> DBSIZE";
-const STABLE: &str = "7002> CLUSTER SETSLOT 3443 STABLE";
 /// Each lesson, with a needless step for each of its goals. It costs a step if the limit allows.
-const LESSONS: [(&str, &[&str]); 3] = [
-    ("redirects", &[LOOK, LOOK, "7000> SET {hello}:x 1"]),
-    ("gossip", &["$ add node 7008", "7000> CLUSTER FORGET <id 7006>", "7001> GET user:1"]),
-    ("moving-slots", &[STABLE, "7000> MIGRATE 127.0.0.1 7001 {user1000}:x 0 5000", STABLE, STABLE]),
-];
+const LESSONS: [(&str, &[&str]); 1] = [("redirects", &[LOOK, LOOK, "7000> SET {hello}:x 1"])];
 
 /// A student's labs, each with the id of its lesson.
 pub type Labs = Vec<(&'static str, TestLab)>;

@@ -14,6 +14,9 @@ mod program_27465941;
 #[path = "../../../released/3bca6030/program.rs"]
 mod program_3bca6030;
 #[rustfmt::skip]
+#[path = "../../../released/448b81c9/program.rs"]
+mod program_448b81c9;
+#[rustfmt::skip]
 #[path = "../../../released/6928b8e/program.rs"]
 mod program_6928b8e;
 #[rustfmt::skip]
@@ -42,4 +45,9 @@ fn a_program_written_against_3bca6030_runs() {
 #[test]
 fn a_program_written_against_27465941_runs() {
     program_27465941::main();
+}
+
+#[test]
+fn a_program_written_against_448b81c9_runs() {
+    program_448b81c9::main();
 }

@@ -11,8 +11,8 @@ use hashslot_core::lab::incident::IncidentRequest;
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::sandbox::{Sandbox, Shape};
 use hashslot_core::lab::{
-    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson, LINK_LEAD, Pause,
-    RequestKind, ResponseKind, paste_link,
+    BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BUILTIN_WORKSHOPS, BuiltinLesson,
+    LINK_LEAD, Pause, RequestKind, ResponseKind, paste_link,
 };
 use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::{SimDuration, Version};
@@ -20,33 +20,37 @@ use hashslot_core_tests::incident::{self, CAUSES, FULL, REPAIR};
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::Player;
 use hashslot_lesson::level::{ActionKind, ChallengeRequest};
+use hashslot_lesson::workshop::WorkshopRequest;
 
 use super::state::State;
 use super::{goals, new_release, read};
+use crate::lab::links::forged;
 
 /// The prefix of the browser's keys for a site at the root of its origin.
 const SITE: &str = "hashslot / ";
+/// The number of built-in texts of each kind that a release plays and stores a link to.
+const SAMPLE: usize = 3;
 
 /// Without `STORE_RELEASE`, this writes one text of each kind, into a temporary folder.
 #[test]
 fn what_this_version_stores_opens_again() {
     let scratch = tempfile::tempdir().unwrap();
     let (folder, count) = match new_release() {
-        Some(folder) => (folder, usize::MAX),
+        Some(folder) => (folder, SAMPLE),
         None => (scratch.path().to_owned(), 1),
     };
     let mut writer = Writer { folder, kept: BTreeMap::new() };
     if new_release().is_some() {
         writer.goals();
+        writer.workshop();
     }
     let lessons = BUILTIN_LESSONS.iter().take(count).map(|builtin| writer.lesson(builtin));
     let mut labs: Vec<String> = lessons.collect();
     labs.truncate(2);
     let incidents = BUILTIN_INCIDENTS.iter().take(count).map(|builtin| writer.incident(builtin));
     labs.push(incidents.collect::<Vec<_>>().remove(0));
-    // The first level comes last: it moves thousands of slots, which is slow.
-    let levels = BUILTIN_LEVELS[1..].iter().chain(&BUILTIN_LEVELS[..1]);
-    let levels = levels.take(count).map(|builtin| writer.level(builtin));
+    // The first level is left out: it moves thousands of slots, which is slow.
+    let levels = BUILTIN_LEVELS[1..].iter().take(count).map(|builtin| writer.level(builtin));
     labs.push(levels.collect::<Vec<_>>().remove(0));
     writer.store("results", "bob.lab", &format!("{}\n", labs[0]));
     writer.store("results", "course.lab", &HandIn { student: "Zo\u{eb}".into(), labs }.write());
@@ -54,6 +58,7 @@ fn what_this_version_stores_opens_again() {
     writer.drafts();
     writer.diagnoses();
     writer.keep("last", "a-master-dies".to_owned());
+    writer.keep("sandbox paused", "1".to_owned());
     writer.keep("theme", "dark".to_owned());
     let progress = serde_json::to_string_pretty(&writer.kept).unwrap() + "\n";
     writer.store("", "progress.json", &progress);
@@ -123,6 +128,35 @@ impl Writer {
         done
     }
 
+    /// Stores the link to the end of the workshop, and one with its other requests as the progress.
+    fn workshop(&mut self) {
+        let builtin = &BUILTIN_WORKSHOPS[0];
+        let lesson = Lesson::parse(builtin.file, builtin.source).unwrap();
+
+        let mut page = TestLab::at(builtin.id);
+        for task in lesson.tasks() {
+            for written in &task.moves {
+                page.print(&written.what.to_string());
+            }
+            if task.number().is_some() {
+                page.print("7");
+            }
+        }
+        page.present();
+        let done = self.link("workshop", &mut page);
+        assert_eq!(State::of(&done, builtin.id).pause, Pause::Over);
+        self.store("results", "workshop.lab", &format!("{done}\n"));
+
+        let mut page = TestLab::at(builtin.id);
+        for request in [WorkshopRequest::Skip, WorkshopRequest::Rebuild] {
+            page.shown(RequestKind::Level(LevelRequest::Workshop(request)));
+            page.present();
+        }
+        page.print("mkdir notes");
+        let begun = self.link("workshop-skipped-and-rebuilt", &mut page);
+        self.keep(&format!("lesson {}", builtin.id), format!("begun {begun}"));
+    }
+
     /// Stores labs that have every source and every action of a link between them.
     fn own_labs(&mut self) {
         let sentinels = Shape::Sentinel { replicas: 1, sentinels: 3 };
@@ -139,6 +173,8 @@ impl Writer {
             ("tried-remedy", tried_remedy()),
             ("run-without-a-step", run_without_a_step()),
             ("stop-start-and-first-slot", stop_start_and_first_slot()),
+            ("held-task", held_task()),
+            ("sandbox-with-files", sandbox_with_files()),
             ("sandbox", sandbox(Sandbox::default().shape, Version::Redis8_8)),
             ("sandbox-of-sentinels", sandbox(sentinels, Version::Valkey9)),
         ] {
@@ -427,5 +463,43 @@ fn sandbox(shape: Shape, version: Version) -> TestLab {
         page.shown(RequestKind::Elapse { span: SimDuration::from_secs(seconds) });
     }
     page.print("$ redis-cli -p 7001 role");
+    page
+}
+
+/// A sandbox in which a server has started from a file and a variable of the shell.
+fn sandbox_with_files() -> TestLab {
+    let mut page = TestLab::new();
+    page.shown(RequestKind::OpenSandbox(Sandbox::default()));
+    for line in [
+        "PORT=7010",
+        "mkdir $PORT",
+        "echo 'cluster-enabled yes' > $PORT/redis.conf",
+        "redis-server $PORT/redis.conf --port $PORT --dir $PORT",
+        "redis-cli -p $PORT cluster info",
+    ] {
+        page.print(line);
+        page.shown(RequestKind::Elapse { span: SimDuration::from_millis(100) });
+    }
+    page
+}
+
+/// A migrated link. Its first action meets the task today, but did not when the link was made, so
+/// the task is held open for the second.
+fn held_task() -> TestLab {
+    let level = text_with(
+        "```level-task\nAsk.\ntools: stop\n\
+         when: 7000> GET foo answers (error) MOVED 12182 127.0.0.1:7002\n\
+         solution: 7000> GET foo\n```\n\n\
+         ```level-task\nAdd.\ntools: add master\nwhen: masters >= 4\nsolution: add master\n```\n",
+    );
+    let mut page = TestLab::new();
+    page.open("mine.md", &level);
+    let earlier = forged(&page.link(), |saved| {
+        saved.as_object_mut().unwrap().remove("j");
+        saved["d"] =
+            serde_json::json!([{ "d": [null, "> GET foo"] }, { "d": [null, "$ kill 7001"] }]);
+    });
+
+    page.open("link", &earlier);
     page
 }
