@@ -12,7 +12,7 @@ use crate::cli::{assert_golden, code, folder, hashslot, tests_dir, text};
 const HOST_DOWN: &str = "02-nodes-6-host-down.txt";
 
 fn samples() -> PathBuf {
-    tests_dir().join("../core/doctor/tests/samples")
+    tests_dir().join("../core/tools/doctor/tests/samples")
 }
 
 fn sample(name: &str) -> String {

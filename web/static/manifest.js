@@ -1,4 +1,5 @@
-// The manifest of this page's build, which has the URL and the size of each file (`core/manifest`).
+// The manifest of this page's build, which has the URL and the size of each file
+// (`core/tools/manifest`).
 // While `make run` builds the site, it serves `.ci/xtask/src/building.js` in place of this script.
 
 /**

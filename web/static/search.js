@@ -1,5 +1,5 @@
 // The search dialog of every page. An element with `data-search` opens it; only then are the
-// engine (`core/search`) and the documents fetched. A query never leaves the browser.
+// engine (`core/tools/search`) and the documents fetched. A query never leaves the browser.
 import { IS_TRANSLATED, LANGUAGE, pathOf, t, tn } from "./language.js";
 import { allEntries } from "./manifest.js";
 import { urlOf } from "./modules.js";

@@ -1,6 +1,6 @@
 //! The lessons of the site: their files, and the catalogue that the wasm module reads at startup.
 
-#[path = "../../../core/catalogue/scan.rs"]
+#[path = "../../../core/teaching/catalogue/scan.rs"]
 mod scan;
 
 use anyhow::{Result, ensure};
@@ -16,7 +16,9 @@ pub struct Lessons {
 
 impl Lessons {
     pub fn read() -> Result<Lessons> {
-        Ok(Lessons { tables: scan::scan(&root(), &root().join("core/catalogue/released"))? })
+        Ok(Lessons {
+            tables: scan::scan(&root(), &root().join("core/teaching/catalogue/released"))?,
+        })
     }
 
     /// Drops the earlier versions, so that stored progress resumes in the current text.

@@ -1,7 +1,7 @@
 //! The translations of the site. The wasm module reads PO files as they are, so a translator can
 //! edit those of a written site. The scripts, which also run without the module, get JSON.
 
-#[path = "../../../core/translation/src/po/mod.rs"]
+#[path = "../../../core/teaching/translation/src/po/mod.rs"]
 mod po;
 
 use std::collections::BTreeMap;

@@ -66,7 +66,7 @@ fn verdict(release: &str, line: &str) -> Verdict {
 #[test]
 fn the_doctor_never_contradicts_a_server_about_its_start() {
     let Some(Recording { table, starts }) = record() else { return };
-    let path = root().join("core/doctor/src/compose/trial/settings/recorded.txt");
+    let path = root().join("core/tools/doctor/src/compose/trial/settings/recorded.txt");
     if env::var_os("UPDATE_GOLDEN").is_some() {
         fs::write(&path, &table).unwrap();
     }

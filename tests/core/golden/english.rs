@@ -28,7 +28,8 @@ use crate::pseudo::Vocabulary;
 
 /// The field names of each released key, with which a sentence is read back from JSON.
 static RELEASED_FIELDS: LazyLock<BTreeMap<String, BTreeSet<String>>> = LazyLock::new(|| {
-    let table = fs::read_to_string(root().join("core/message/src/compat/templates.tsv")).unwrap();
+    let table =
+        fs::read_to_string(root().join("core/teaching/message/src/compat/templates.tsv")).unwrap();
     let rows = table.lines().map(|line| line.split_once('\t').unwrap());
     rows.map(|(key, template)| (key.to_owned(), fields_of(template))).collect()
 });
@@ -97,7 +98,7 @@ pub fn assert_all_used(in_scripts: &[&Usage]) {
     let rare = usage_of_rare_events();
     let all = in_scripts.iter().copied().chain([&rare]);
     let used: BTreeSet<String> = all.flat_map(|usage| usage.keys.clone()).collect();
-    let calls = ["core/view", "core/diagnosis"].into_iter().flat_map(calls_below);
+    let calls = ["core/teaching/view", "core/teaching/diagnosis"].into_iter().flat_map(calls_below);
     let in_source: BTreeSet<String> = calls.filter_map(|call| call.key).collect();
     let unscanned: Vec<&String> = used.difference(&in_source).collect();
     // The tests of diagnoses and goals cover these sentences, which have no fields.

@@ -146,8 +146,8 @@ fn a_missing_file_heading_or_item_is_noticed() {
         ("limits", "#limits", true),
         ("limits", "#limit", false),
         ("a page", "docs/nothing.md", false),
-        ("`Node`", "core/node/src/lib.rs", true),
-        ("`Node::nothing`", "core/node/src/lib.rs", false),
+        ("`Node`", "core/simulator/node/src/lib.rs", true),
+        ("`Node::nothing`", "core/simulator/node/src/lib.rs", false),
     ] {
         let link = Link::resolve(&readme, url, text.to_owned()).unwrap();
         assert_eq!(problem(&link).is_none(), is_alive, "[{text}]({url})");

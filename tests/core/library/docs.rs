@@ -44,7 +44,7 @@ fn exists(name: &str) -> bool {
     }
     match name.strip_prefix("scripts/") {
         Some(_) => root().join("tests").join(name).is_dir(),
-        None => root().join(name).is_file() || root().join("core").join(name).is_file(),
+        None => root().join(name).is_file() || root().join("core/simulator").join(name).is_file(),
     }
 }
 

@@ -63,7 +63,7 @@ fn a_key_is_worded_in_one_file() {
     // Released JSON gives these keys to a failed MEET in a world, and to a stuck one in a paste.
     const OF_TWO_PROBLEMS: [&str; 2] = ["obstacle-no-node-at", "problem-handshake"];
     let mut by_key: BTreeMap<&str, Vec<&MacroCall>> = BTreeMap::new();
-    for call in CALLS.iter().filter(|call| !call.path.starts_with("core/doctor/")) {
+    for call in CALLS.iter().filter(|call| !call.path.starts_with("core/tools/doctor/")) {
         let Some(key) = &call.key else { continue };
         by_key.entry(key).or_default().push(call);
     }
@@ -79,7 +79,7 @@ fn a_key_is_worded_in_one_file() {
 
 #[test]
 fn a_value_that_looks_like_a_field_stays_text() {
-    let table = include_str!("../../../core/message/src/compat/templates.tsv");
+    let table = include_str!("../../../core/teaching/message/src/compat/templates.tsv");
     for (key, template) in table.lines().map(|line| line.split_once('\t').unwrap()) {
         let pieces = template.split('{').skip(1);
         let names: Vec<&str> = pieces.filter_map(|piece| piece.split('}').next()).collect();

@@ -163,7 +163,7 @@ fn examples_have_no_private_addresses() {
     /// Docker networks that a text describes or creates.
     const NETWORKS: [(&str, &str); 5] = [
         ("cli/src/real/backend/docker/network.rs", "10.201."),
-        ("core/analysis/src/deploy/compose", "172.30.77."),
+        ("core/tools/analysis/src/deploy/compose", "172.30.77."),
         ("docs/lessons/en/04-", "172.18.0."),
         ("docs/lessons/en/24-", "172.28.0."),
         ("docs/real-clusters.md", "172.30.77."),
@@ -216,11 +216,11 @@ fn every_file_opens_with_a_module_comment() {
 #[test]
 fn modules_do_not_depend_on_higher_layers() {
     const FORBIDDEN: [(&str, &[&str]); 5] = [
-        ("core/node/src/io/", &["server", "cluster", "sentinel"]),
-        ("core/node/src/server/", &["cluster", "sentinel"]),
-        ("core/node/src/cluster/", &["sentinel"]),
-        ("core/node/src/sentinel/", &["cluster"]),
-        ("core/lesson/src/format/", &["runner", "player", "checks", "goal::", "level::"]),
+        ("core/simulator/node/src/io/", &["server", "cluster", "sentinel"]),
+        ("core/simulator/node/src/server/", &["cluster", "sentinel"]),
+        ("core/simulator/node/src/cluster/", &["sentinel"]),
+        ("core/simulator/node/src/sentinel/", &["cluster"]),
+        ("core/teaching/lesson/src/format/", &["runner", "player", "checks", "goal::", "level::"]),
     ];
     for (folder, modules) in FORBIDDEN {
         assert!(files().iter().any(|file| file.is_in(folder)), "{folder} is gone");
@@ -281,7 +281,7 @@ fn one_file_handles_signals() {
 #[test]
 fn a_node_only_composes_its_parts() {
     let files = files();
-    let node = files.iter().find(|file| file.path == "core/node/src/lib.rs").unwrap();
+    let node = files.iter().find(|file| file.path == "core/simulator/node/src/lib.rs").unwrap();
     let (_, fields) = node.text.split_once("pub struct Node {\n").unwrap();
     let fields = fields.lines().take_while(|line| *line != "}").filter(|line| line.contains(": "));
     let count = fields.count();

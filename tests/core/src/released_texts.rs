@@ -17,7 +17,7 @@ use crate::root;
 pub const LIST: &str = "texts.txt";
 
 /// The folders with the texts that have changed since their release.
-pub const ARCHIVES: [&str; 2] = ["core/catalogue/released", "core/pages/released"];
+pub const ARCHIVES: [&str; 2] = ["core/teaching/catalogue/released", "core/tools/pages/released"];
 const CURRENT: &str = "docs/lessons";
 
 /// A line of a release's list.

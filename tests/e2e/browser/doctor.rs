@@ -181,7 +181,7 @@ async fn a_compose_folder_gets_four_answers_a_diff_and_a_sandbox() {
 
 #[tokio::test]
 async fn a_recording_shows_slots_and_shares_and_only_its_patterns_survive_a_reload() {
-    const BULLMQ: &str = include_str!("../../../core/doctor/tests/recordings/bullmq.monitor");
+    const BULLMQ: &str = include_str!("../../../core/tools/doctor/tests/recordings/bullmq.monitor");
     let Some((_browser, _server, page)) = opened(Screen::DESKTOP).await else { return };
     page.find(".paste a[href$='will-my-application-work.html']").await;
     diagnose(&page, BULLMQ).await;

@@ -8,7 +8,8 @@ use hashslot_core::doctor::{Paste, examine};
 
 use super::{Goal, Measurement, median};
 
-const SAMPLE: &str = include_str!("../../../core/doctor/tests/samples/08-log-resync-loop.txt");
+const SAMPLE: &str =
+    include_str!("../../../core/tools/doctor/tests/samples/08-log-resync-loop.txt");
 
 /// Measures 50 MB of logs and a million lines of MONITOR, and compares each with a tenth of it.
 pub fn measure() -> Vec<Measurement> {

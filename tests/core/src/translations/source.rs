@@ -20,10 +20,14 @@ use crate::root;
 
 const FOLDERS: [&str; 3] = ["core", "web/src", "cli/src/course"];
 /// The doctor's findings and the editor stay English.
-const ENGLISH_ONLY: [&str; 4] =
-    ["core/doctor/", "core/report/", "core/lab/src/authoring/", "web/src/screens/editor/"];
+const ENGLISH_ONLY: [&str; 4] = [
+    "core/tools/doctor/",
+    "core/tools/report/",
+    "core/teaching/lab/src/authoring/",
+    "web/src/screens/editor/",
+];
 /// The exception: the headings of a deployment's trials.
-const TRIALS: &str = "core/report/src/deployment.rs";
+const TRIALS: &str = "core/tools/report/src/deployment.rs";
 
 /// The identity of an entry of a PO file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
