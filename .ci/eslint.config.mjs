@@ -18,7 +18,7 @@ export default [
       "web/static/*.js",
       "cli/src/course/scorm.js",
       "tests/src/**/*.js",
-      ".ci/xtask/src/*.js",
+      "web/xtask/src/*.js",
     ],
     ignores: [WORKERS],
     languageOptions: { globals: globals.browser },

@@ -1,6 +1,6 @@
 // The manifest of this page's build, which has the URL and the size of each file
 // (`core/tools/manifest`).
-// While `make run` builds the site, it serves `.ci/xtask/src/building.js` in place of this script.
+// While `make run` builds the site, it serves `web/xtask/src/building.js` in place of this script.
 
 /**
  * @typedef {"always" | "never" | {language: string} | {lesson: string}} Offline

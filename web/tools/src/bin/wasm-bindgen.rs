@@ -33,6 +33,6 @@ fn main() -> anyhow::Result<()> {
         .input_path(&args.input)
         .out_name(&args.out_name)
         .typescript(!args.no_typescript)
-        // The names stay: `.ci/bind` sorts the functions by them, and then removes them.
+        // The names stay: `web/xtask/bind` sorts the functions by them, and then removes them.
         .generate(&args.out_dir)
 }

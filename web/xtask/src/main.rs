@@ -100,7 +100,7 @@ fn target_dir() -> PathBuf {
 /// The root of the repository.
 fn root() -> PathBuf {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors().nth(2).expect("this crate is in .ci/xtask").to_owned()
+    here.ancestors().nth(2).expect("this crate is in web/xtask").to_owned()
 }
 
 /// The cargo that started this task.

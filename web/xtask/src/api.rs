@@ -332,7 +332,7 @@ fn argument(parameter: &Value) -> Result<String> {
         "AsRef" | "Into" | "ToString" | "fmt::Display" => "\"\"".into(),
         "IntoIterator" => "[]".into(),
         "Stage" => "any::<hashslot::real::Cluster>()".into(),
-        other => bail!("add an argument of type `impl {other}` to .ci/xtask/src/api.rs"),
+        other => bail!("add an argument of type `impl {other}` to web/xtask/src/api.rs"),
     })
 }
 
