@@ -8,14 +8,6 @@
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-/// The name of each table, its folder, and the extension of its files.
-const TABLES: [(&str, &str, &str); 4] = [
-    ("ANSWERS", "docs/lessons/answers", ".md"),
-    ("CLAIMS", "docs/lessons/claims", ".md"),
-    ("ERRORS", "docs/lessons/errors", ".md"),
-    ("RECORDINGS", "tests/recordings/lessons", ".jsonl"),
-];
-
 fn main() -> io::Result<()> {
     let [here, out] = ["CARGO_MANIFEST_DIR", "OUT_DIR"]
         .map(|name| PathBuf::from(env::var_os(name).expect("cargo sets it for build scripts")));
@@ -26,8 +18,14 @@ fn main() -> io::Result<()> {
     let mut code = format!("pub const GLOSSARY: &str = include_str!({glossary:?});\n");
     let front = root.join("docs/lessons/front/front.md");
     code += &format!("pub const FRONT: &str = include_str!({front:?});\n");
-    for (table, folder, extension) in TABLES {
-        let folder = root.join(folder);
+
+    let tables = [
+        ("ANSWERS", root.join("docs/lessons/answers"), ".md"),
+        ("CLAIMS", root.join("docs/lessons/claims"), ".md"),
+        ("ERRORS", root.join("docs/lessons/errors"), ".md"),
+        ("RECORDINGS", here.join("recordings"), ".jsonl"),
+    ];
+    for (table, folder, extension) in tables {
         println!("cargo::rerun-if-changed={}", folder.display());
         code += &format!("const {table}: Table = {};\n", table_of(&folder, extension)?);
     }

@@ -1,6 +1,6 @@
 //! Plays the runs behind the figures of the answers on real servers, and compares their replies.
 //!
-//! `UPDATE_GOLDEN=1` stores the recordings in `tests/recordings/lessons`. `SCRIPT=locks,oom`
+//! `UPDATE_GOLDEN=1` stores the recordings in `core/tools/pages/recordings`. `SCRIPT=locks,oom`
 //! selects runs by the names of those files.
 
 use std::collections::BTreeMap;
@@ -50,7 +50,7 @@ fn record(file: &str, figures: &[Figure]) -> Result<(), String> {
     let recording = Recording::record(lesson, count, server, |line| cluster.perform(line));
     let text = recording.to_json_lines();
     if env::var_os("UPDATE_GOLDEN").is_some() {
-        fs::write(root().join("tests/recordings/lessons").join(file), &text).unwrap();
+        fs::write(root().join("core/tools/pages/recordings").join(file), &text).unwrap();
     }
     let steps: Vec<&str> = text.lines().skip(1).collect();
     let differing = figures.iter().filter(|figure| !figure.is_confirmed_by(&recording));

@@ -62,7 +62,7 @@ impl Recording {
         Recording { header: Header { server, profile, nodes }, steps: steps.collect() }
     }
 
-    /// The name of the file, in `tests/recordings/lessons`, for the run of a page.
+    /// The name of the file, in `core/tools/pages/recordings`, for the run of a page.
     pub fn file_name(page: &PageId) -> String {
         format!("{}-{}.jsonl", page.collection.folder(), page.name)
     }

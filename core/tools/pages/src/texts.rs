@@ -38,7 +38,7 @@ fn texts_of(tables: [Table; 3]) -> impl Iterator<Item = AnswerText> {
     })
 }
 
-/// The contents of a file in `tests/recordings/lessons`.
+/// The contents of a file in `core/tools/pages/recordings`.
 pub fn recording(file: &str) -> Option<&'static str> {
     RECORDINGS.iter().find(|(name, _)| *name == file).map(|(_, text)| *text)
 }
