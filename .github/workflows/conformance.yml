@@ -31,4 +31,4 @@ jobs:
         uses: actions/upload-artifact@v7
         with:
           name: recordings
-          path: tests/recordings
+          path: tests/data/recordings

@@ -8,7 +8,7 @@ use hashslot_tests::seeds;
 fn corpus_inputs_do_not_panic() {
     for (target, feed) in TARGETS {
         let inputs = corpus(target);
-        assert!(!inputs.is_empty(), "tests/corpus/{target} is empty");
+        assert!(!inputs.is_empty(), "tests/data/corpus/{target} is empty");
         for (path, bytes) in inputs {
             println!("{}", path.display());
             feed(&bytes);

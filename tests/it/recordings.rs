@@ -9,7 +9,8 @@ use hashslot_tests::root;
 #[test]
 fn the_simulator_answers_as_the_recorded_cluster() {
     let transcripts = Transcript::all();
-    let recordings = fs::read_dir(root().join("tests/recordings/transcripts")).unwrap().count();
+    let recordings =
+        fs::read_dir(root().join("tests/data/recordings/transcripts")).unwrap().count();
     assert_eq!(transcripts.len(), recordings, "each recording has its transcript");
     let compare = |one: &Transcript| problems(one, &read_recording(one), &simulated(one));
     let problems: Vec<String> = transcripts.iter().flat_map(compare).collect();

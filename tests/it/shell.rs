@@ -14,7 +14,7 @@ fn shell(options: &[&str], lines: &str) -> String {
 #[test]
 fn a_tutorial_can_be_pasted_and_its_run_saved() {
     let folder = folder("tutorial");
-    let lines = fs::read_to_string(tests_dir().join("cli/tutorial.in")).unwrap();
+    let lines = fs::read_to_string(tests_dir().join("data/cli/tutorial.in")).unwrap();
     let output = hashslot(&folder, &["shell", "--empty", "--nodes", "3"], &lines);
     assert_eq!(code(&output), 0, "{}", text(&output.stdout));
     assert_golden("tutorial.txt", &text(&output.stdout));
@@ -89,7 +89,7 @@ fn a_guide_forms_its_cluster_and_the_saved_run_has_it() {
     let folder = folder("guides");
     for name in ["loop", "folders", "pasted", "inside", "template"] {
         let guide =
-            fs::read_to_string(tests_dir().join(format!("corpus/shell/{name}.txt"))).unwrap();
+            fs::read_to_string(tests_dir().join(format!("data/corpus/shell/{name}.txt"))).unwrap();
         let output = hashslot(&folder, &["shell"], &format!("{guide}save {name}.txt\ndigest\n"));
         let printed = text(&output.stdout);
         assert!(code(&output) == 0 && printed.contains("cluster_state:ok"), "{printed}");

@@ -15,7 +15,7 @@ use crate::wait::TIMEOUT;
 use crate::{binary, ports};
 
 /// The lesson of a [`ClassServer`].
-pub const LESSON: &str = include_str!("../cli/class.md");
+pub const LESSON: &str = include_str!("../data/cli/class.md");
 /// The block of its prediction, which has three options. The last is right.
 pub const PREDICTION: usize = 3;
 /// The block of its quiz, which has three options. The first two are right.
@@ -26,7 +26,7 @@ pub const GOAL: usize = 7;
 pub const SOLUTION: &str = "7002> SET a 1";
 
 /// A level: a task, a guess whose second option is right, and another task.
-pub const LEVEL: &str = include_str!("../cli/class-level.md");
+pub const LEVEL: &str = include_str!("../data/cli/class-level.md");
 
 /// Appends a goal to a text of [`LESSON`].
 pub fn with_goal(lesson: &str) -> String {

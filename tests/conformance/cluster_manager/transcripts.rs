@@ -21,8 +21,9 @@ const DISAGREE: &str = "[ERR] Nodes don't agree about configuration!";
 const LINES_SHOWN: usize = 12;
 
 fn recorded(session: &Session) -> Outputs {
-    let folder =
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("recordings/redis-cli").join(session.folder);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
+        .join("data/recordings/redis-cli")
+        .join(session.folder);
     let entries = fs::read_dir(&folder).expect("the recorded session is there");
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     paths.retain(|path| !path.to_string_lossy().ends_with(".wire.txt"));
@@ -124,7 +125,7 @@ sessions! {
 #[test]
 fn another_owner_of_a_slot_is_a_difference() {
     let text = fs::read_to_string(
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("recordings/redis-cli/first/04-check.txt"),
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("data/recordings/redis-cli/first/04-check.txt"),
     );
     let text = text.expect("it was recorded");
     let ports = SESSIONS[0].recorded_ports;

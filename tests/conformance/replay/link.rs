@@ -38,8 +38,8 @@ fn a_real_replica_takes_over_as_in_the_sandbox() {
 fn the_link_of_a_pasted_guide_forms_a_real_cluster() {
     let Some(_) = live::program() else { return };
     for guide in [
-        include_str!("../../corpus/shell/loop.txt"),
-        include_str!("../../corpus/shell/folders.txt"),
+        include_str!("../../data/corpus/shell/loop.txt"),
+        include_str!("../../data/corpus/shell/folders.txt"),
     ] {
         let mut lab = Lab::new();
         let mut ask = |ask| lab.handle(Request { id: 0, ask }).remove(0).answer;

@@ -40,7 +40,7 @@ impl Recording {
                 text += &(serde_json::to_string(&poll).unwrap() + "\n");
             }
         }
-        fs::write(root().join(format!("tests/recordings/watch/{name}.jsonl")), text).unwrap();
+        fs::write(root().join(format!("tests/data/recordings/watch/{name}.jsonl")), text).unwrap();
     }
 }
 

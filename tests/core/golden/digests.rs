@@ -10,7 +10,7 @@ use hashslot_core_tests::root;
 
 use crate::is_updating;
 
-const FILE: &str = "tests/digests.txt";
+const FILE: &str = "tests/data/digests.txt";
 
 /// The expected digests by test name.
 static DIGESTS: LazyLock<Mutex<BTreeMap<String, String>>> = LazyLock::new(|| {

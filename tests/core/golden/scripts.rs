@@ -53,7 +53,7 @@ impl Golden {
         if !played.findings.is_empty() {
             assert!(is_updating(), "{}", render_all(&played.findings, Colour::Plain));
             let updated = script.updated(&played).expect("error codes may change");
-            fs::write(root().join("tests").join(self.name()), updated).unwrap();
+            fs::write(root().join("tests/data").join(self.name()), updated).unwrap();
         }
         digests::assert_listed(&self.name(), played.player.session());
         self.usage.get_or_init(|| english::checked_usage(&played.player));

@@ -24,7 +24,7 @@ fn evidence_names_folders_of_scripts_that_exist() {
         between(&text, "`scripts/", '`').filter(|name| *name != "NAME").collect();
     assert!(named.len() > 50, "the table names {} folders", named.len());
     for name in named {
-        let folder = root().join("tests/scripts").join(name);
+        let folder = root().join("tests/data/scripts").join(name);
         let scripts = fs::read_dir(&folder).map(Iterator::count).unwrap_or(0);
         assert!(scripts > 0, "tests/EVIDENCE.md names scripts/{name}, which has no scripts");
     }
@@ -40,10 +40,10 @@ fn checks(text: &str) -> impl Iterator<Item = &str> {
 /// a test file, or a source file with unit tests.
 fn exists(name: &str) -> bool {
     if let Some(transcript) = name.strip_prefix("transcripts/") {
-        return root().join(format!("tests/transcripts/{transcript}.txt")).is_file();
+        return root().join(format!("tests/data/transcripts/{transcript}.txt")).is_file();
     }
     match name.strip_prefix("scripts/") {
-        Some(_) => root().join("tests").join(name).is_dir(),
+        Some(_) => root().join("tests/data").join(name).is_dir(),
         None => root().join(name).is_file() || root().join("core/simulator").join(name).is_file(),
     }
 }

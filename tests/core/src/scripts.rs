@@ -16,7 +16,7 @@ pub struct ScriptFile {
 
 /// All golden scripts, sorted by name.
 pub fn scripts() -> Vec<ScriptFile> {
-    let folder = crate::root().join("tests/scripts");
+    let folder = crate::root().join("tests/data/scripts");
     let mut found = Vec::new();
     for concern in entries(&folder) {
         for path in entries(concern) {

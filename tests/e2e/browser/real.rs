@@ -11,7 +11,7 @@ use hashslot_tests::browser::{Browser, Page, Screen, Theme, key};
 use hashslot_watch::{EventKind, History, Item, Output, Phase, PlayedStep, Poll, Verdict};
 use serde_json::json;
 
-const FAILOVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/recordings/watch/failover.jsonl");
+const FAILOVER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data/recordings/watch/failover.jsonl");
 const HOSTILE: &str = "<u>kv</u>";
 
 /// A server with the polls of a recording that it has yet to see.

@@ -263,7 +263,7 @@ async fn a_pasted_guide_with_loops_replaces_the_cluster_and_waits_for_its_answer
     user.speed_up().await;
     page.click("#terminal-log").await;
 
-    let guide = include_str!("../../corpus/shell/loop.txt").replace(" --cluster-yes", "");
+    let guide = include_str!("../../data/corpus/shell/loop.txt").replace(" --cluster-yes", "");
     page.evaluate(&paste(&guide)).await;
     page.tick_until_found("#work[data-state=asking]").await;
     page.type_into("#terminal-line", &format!("yes{}", key::ENTER)).await;

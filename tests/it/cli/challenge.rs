@@ -6,7 +6,7 @@ use super::{code, hashslot, tests_dir, text};
 
 #[test]
 fn run_scores_every_way_of_a_challenge() {
-    let output = hashslot(&tests_dir(), &["run", "cli/challenge.md", "--json"], "");
+    let output = hashslot(&tests_dir(), &["run", "data/cli/challenge.md", "--json"], "");
     assert_eq!(code(&output), 0, "{}", text(&output.stderr));
     let printed = text(&output.stdout);
     let items = printed.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());

@@ -54,7 +54,7 @@ pub fn code(output: &Output) -> i32 {
 }
 
 pub fn assert_golden(name: &str, found: &str) {
-    let path = tests_dir().join("cli").join(name);
+    let path = tests_dir().join("data/cli").join(name);
     if std::env::var_os("UPDATE_GOLDEN").is_some() {
         fs::write(&path, found).unwrap();
     }
@@ -108,7 +108,7 @@ fn selected_lessons_pass_their_test() {
 
 #[test]
 fn a_broken_lesson_fails_with_its_mistakes() {
-    let folder = tests_dir().join("lessons-bad");
+    let folder = tests_dir().join("data/lessons-bad");
     let golden = fs::read_to_string(folder.join("verb.txt")).unwrap();
     let tested = hashslot(&folder, &["test", "verb.md"], "");
     assert_eq!(code(&tested), 1);
@@ -121,7 +121,7 @@ fn a_broken_lesson_fails_with_its_mistakes() {
 
 #[test]
 fn a_lesson_that_its_run_refutes_fails() {
-    let folder = tests_dir().join("lessons-bad");
+    let folder = tests_dir().join("data/lessons-bad");
     let output = hashslot(&folder, &["test", "two_options.md"], "");
     assert_eq!(code(&output), 1);
     assert!(text(&output.stderr).contains("this option matches the run, and so does the one"));
@@ -193,7 +193,7 @@ fn an_update_rewrites_output_and_asks_before_it_changes_an_error() {
 #[test]
 fn a_saved_run_loads_to_the_same_digest() {
     let folder = folder("shell");
-    let lines = fs::read_to_string(tests_dir().join("cli/kill-rewind-save.in")).unwrap();
+    let lines = fs::read_to_string(tests_dir().join("data/cli/kill-rewind-save.in")).unwrap();
     let output = hashslot(&folder, &["shell"], &lines);
     let shown = text(&output.stdout);
     assert_eq!(code(&output), 0, "{shown}");
@@ -231,7 +231,7 @@ fn a_run_with_real_clients_is_played_to_its_end() {
 
 #[test]
 fn the_shell_suggests_corrections() {
-    let lines = fs::read_to_string(tests_dir().join("cli/wrong-lines.in")).unwrap();
+    let lines = fs::read_to_string(tests_dir().join("data/cli/wrong-lines.in")).unwrap();
     let output = hashslot(&folder("wrong"), &["shell"], &lines);
     assert_eq!(code(&output), 1, "a script with a wrong line fails");
     let shown = text(&output.stdout);

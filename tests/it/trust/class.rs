@@ -134,6 +134,6 @@ fn a_zip_of_submissions_gives_the_table_of_its_folder() {
 
 #[test]
 fn a_deflated_zip_is_read() {
-    let (code, table, _) = run(&root(), &["results", "tests/cli/submissions.zip", "--csv"]);
+    let (code, table, _) = run(&root(), &["results", "tests/data/cli/submissions.zip", "--csv"]);
     assert!(code == 0 && table.contains("\nann,Hash slots,5,5,"), "{table}");
 }

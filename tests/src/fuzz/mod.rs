@@ -1,7 +1,7 @@
 //! In-process fuzz targets for untrusted input.
 //!
 //! Each target takes bytes and must neither panic nor hang. The fuzzer searches for inputs that
-//! reach new code. Those worth keeping are stored in `tests/corpus`, which a test replays.
+//! reach new code. Those worth keeping are stored in `tests/data/corpus`, which a test replays.
 
 pub mod api;
 pub mod data;
@@ -31,7 +31,7 @@ pub const TARGETS: &[Target] = &[
 
 /// The stored inputs of a target with their paths, sorted by path.
 pub fn corpus(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
-    let folder = root().join("tests/corpus").join(target);
+    let folder = root().join("tests/data/corpus").join(target);
     let entries = fs::read_dir(&folder).expect("each target has a corpus");
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     paths.sort();

@@ -36,9 +36,9 @@ pub enum Layout {
 impl Layout {
     fn file(self) -> PathBuf {
         root().join(match self {
-            Layout::Names => "tests/compose/names.yaml",
+            Layout::Names => "tests/data/compose/names.yaml",
             Layout::Example => "docs/compose/compose.yaml",
-            Layout::FixedAddresses => "tests/compose/fixed-addresses.yaml",
+            Layout::FixedAddresses => "tests/data/compose/fixed-addresses.yaml",
         })
     }
 

@@ -1,6 +1,6 @@
 //! Runs a transcript on the simulator or on a real cluster, and compares the two outputs.
 //!
-//! The real cluster's output is recorded in `tests/recordings/transcripts`, so `make test` can
+//! The real cluster's output is recorded in `tests/data/recordings/transcripts`, so `make test` can
 //! compare the simulator with it without a server.
 
 use std::collections::BTreeMap;
@@ -66,7 +66,7 @@ pub fn problems(transcript: &Transcript, real: &[Observed], simulated: &[Observe
     let plays = transcript.items.iter().zip(real.iter().zip(simulated));
     plays
         .filter_map(|(item, (real, ours))| {
-            let place = format!("tests/transcripts/{name}.txt:{}: {}", item.line, ours.step);
+            let place = format!("tests/data/transcripts/{name}.txt:{}: {}", item.line, ours.step);
             match (&item.mark, real.output == ours.output) {
                 (Mark::Equal, false) => {
                     Some(format!("{place}\n  real: {}\n  ours: {}", real.output, ours.output))
@@ -81,7 +81,7 @@ pub fn problems(transcript: &Transcript, real: &[Observed], simulated: &[Observe
 }
 
 fn recording_path(transcript: &Transcript) -> PathBuf {
-    root().join(format!("tests/recordings/transcripts/{}.jsonl", transcript.name))
+    root().join(format!("tests/data/recordings/transcripts/{}.jsonl", transcript.name))
 }
 
 /// Reads the recorded output of the real cluster.

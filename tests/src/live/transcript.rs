@@ -74,9 +74,9 @@ pub enum Mark {
 }
 
 impl Transcript {
-    /// Parses all files in `tests/transcripts`, sorted by name.
+    /// Parses all files in `tests/data/transcripts`, sorted by name.
     pub fn all() -> Vec<Transcript> {
-        let entries = fs::read_dir(crate::root().join("tests/transcripts"));
+        let entries = fs::read_dir(crate::root().join("tests/data/transcripts"));
         let entries = entries.expect("the folder is there").map(|it| it.expect("it is readable"));
         let mut paths: Vec<_> = entries.map(|entry| entry.path()).collect();
         paths.sort();

@@ -1,4 +1,4 @@
-//! The doctor's four answers for the folders in `tests/compose/deployments` equal those of real
+//! The doctor's four answers for the folders in `tests/data/compose/deployments` equal those of real
 //! containers, before and after each of its repairs.
 
 mod image;
@@ -77,7 +77,7 @@ impl Files {
 /// Checks the answers for the original files, and then those after each repair in turn.
 fn check(name: &str, stages: &[&str]) {
     let (mut files, folder) =
-        (Files::default(), root().join("tests/compose/deployments").join(name));
+        (Files::default(), root().join("tests/data/compose/deployments").join(name));
     // Two runs would ask for the same subnet.
     let lock = fs::File::open(folder.join("compose.yaml")).unwrap();
     lock.lock().unwrap();

@@ -65,7 +65,8 @@ fn assert_legible(cluster: &ObservedCluster) {
 }
 
 fn assert_recording_shows(name: &str, expected: &[&str]) {
-    let polls = fs::read_to_string(root().join(format!("tests/recordings/watch/{name}.jsonl")));
+    let polls =
+        fs::read_to_string(root().join(format!("tests/data/recordings/watch/{name}.jsonl")));
     let (mut history, mut texts) = (History::default(), Vec::new());
     for line in polls.unwrap().lines() {
         history.record(&serde_json::from_str(line).unwrap());

@@ -5,7 +5,7 @@ use hashslot_lesson::format::{Colour, Lesson, Move, render_all};
 use hashslot_lesson::level::{ChallengeRequest::*, ChallengeState};
 use hashslot_lesson::{Observation, Player, RunnerRequest};
 
-const LEVEL: &str = include_str!("../../../cli/challenge.md");
+const LEVEL: &str = include_str!("../../../data/cli/challenge.md");
 
 const OPERATE: &str = "```level-challenge\nFetch it.\ncluster: { masters: 3, replicas: 1 }\n\
     setup: 7002> SET foo 1\npace: 2s\nlimit: 3\nafter: 2 | kill <replica of 0>\ntools: ask, wait\n\

@@ -44,11 +44,11 @@ impl Terminal {
 #[test]
 fn a_guide_forms_its_cluster_in_a_sandbox_that_has_one() {
     for guide in [
-        include_str!("../../../corpus/shell/loop.txt"),
-        include_str!("../../../corpus/shell/folders.txt"),
-        include_str!("../../../corpus/shell/pasted.txt"),
-        include_str!("../../../corpus/shell/inside.txt"),
-        include_str!("../../../corpus/shell/template.txt"),
+        include_str!("../../../data/corpus/shell/loop.txt"),
+        include_str!("../../../data/corpus/shell/folders.txt"),
+        include_str!("../../../data/corpus/shell/pasted.txt"),
+        include_str!("../../../data/corpus/shell/inside.txt"),
+        include_str!("../../../data/corpus/shell/template.txt"),
     ] {
         let mut terminal = Terminal::open(Sandbox::default().shape);
         terminal.run("$ workload 50/s");
@@ -316,7 +316,7 @@ fn key_statistics_cover_every_page_of_the_scan() {
 
 #[test]
 fn the_copy_of_a_compose_file_has_its_names_and_ports() {
-    let text = include_str!("../../../compose/deployments/sound/compose.yaml");
+    let text = include_str!("../../../data/compose/deployments/sound/compose.yaml");
     let paste = Paste::read(&[Input { name: "compose.yaml", text }]).unwrap();
     let mut terminal = Terminal(TestLab::new());
     terminal.0.shown(RequestKind::OpenCopy { source: examine(&paste).copy.unwrap().lesson });

@@ -105,12 +105,12 @@ fn folders_with_a_config_file_finish_it() {
 
 #[test]
 fn containers_finish_it() {
-    finishes(statements(include_str!("../../../corpus/workshop/docker.txt")));
+    finishes(statements(include_str!("../../../data/corpus/workshop/docker.txt")));
 }
 
 #[test]
 fn cluster_commands_by_hand_on_other_ports_finish_it() {
-    finishes(statements(include_str!("../../../corpus/workshop/by-hand.txt")));
+    finishes(statements(include_str!("../../../data/corpus/workshop/by-hand.txt")));
 }
 
 #[test]

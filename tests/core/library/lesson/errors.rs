@@ -16,7 +16,7 @@ use hashslot_core::lesson::{Colour, Diagnostic, Lesson, render_all};
 const RUNTIME_ERRORS: [&str; 3] = ["two_options", "counter_run", "goal_run"];
 
 fn bad_lessons() -> BTreeMap<String, PathBuf> {
-    let folder = hashslot_core_tests::root().join("tests/lessons-bad");
+    let folder = hashslot_core_tests::root().join("tests/data/lessons-bad");
     let files = fs::read_dir(folder).unwrap();
     let paths = files.map(|file| file.unwrap().path());
     paths

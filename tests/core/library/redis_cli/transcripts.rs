@@ -144,7 +144,7 @@ impl Session {
         let setup = Setup { first_port: 21_000, ..empty };
         let mut session = Session {
             world: World::formed(setup.with_setting("cluster-node-timeout", "2000").unwrap()),
-            folder: root().join("tests/recordings/redis-cli").join(name),
+            folder: root().join("tests/data/recordings/redis-cli").join(name),
             order,
             rest: BTreeSet::new(),
             ids: BTreeSet::new(),

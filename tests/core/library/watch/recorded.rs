@@ -9,7 +9,7 @@ use hashslot_watch::{EventKind, Frame, History};
 use super::fixture::{node, story};
 
 fn play(name: &str) -> (History, Vec<Frame>) {
-    let path = root().join(format!("tests/recordings/watch/{name}.jsonl"));
+    let path = root().join(format!("tests/data/recordings/watch/{name}.jsonl"));
     let (mut history, mut frames) = (History::default(), Vec::new());
     for line in std::fs::read_to_string(path).unwrap().lines() {
         history.record(&serde_json::from_str(line).unwrap());

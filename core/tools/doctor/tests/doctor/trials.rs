@@ -244,9 +244,9 @@ fn the_nodes_of_a_report_have_their_simulated_roles() {
 #[test]
 fn guides_with_loops_and_written_files_are_played() {
     for guide in [
-        include_str!("../../../../../tests/corpus/shell/loop.txt"),
-        include_str!("../../../../../tests/corpus/shell/folders.txt"),
-        include_str!("../../../../../tests/corpus/shell/inside.txt"),
+        include_str!("../../../../../tests/data/corpus/shell/loop.txt"),
+        include_str!("../../../../../tests/data/corpus/shell/folders.txt"),
+        include_str!("../../../../../tests/data/corpus/shell/inside.txt"),
         concat!(
             "==> compose.yaml <==\n",
             include_str!("../../../../../docs/compose/compose.yaml"),

@@ -30,7 +30,8 @@ struct Config {
 #[ignore = "make conformance runs it"]
 fn slow_samples_are_read_as_compose_reads_them() {
     let mut texts = exported::files().to_vec();
-    for folder in ["tests/projects", "tests/deployments", "../../../tests/compose/deployments"] {
+    for folder in ["tests/projects", "tests/deployments", "../../../tests/data/compose/deployments"]
+    {
         for path in crate::files::entries(Path::new(CRATE).join(folder)) {
             let path = if path.is_dir() { path.join("compose.yaml") } else { path };
             let text = fs::read_to_string(path).unwrap();
