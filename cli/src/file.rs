@@ -9,9 +9,10 @@ use std::io::{self, ErrorKind, Read, Write};
 use std::path::{Path, PathBuf};
 
 use hashslot_core::base::Document;
+pub(crate) use hashslot_host::text_file::{decode, unreadable};
+pub use hashslot_host::text_file::{first_line, read_text, shown};
 
 use crate::failure::Failure;
-use crate::terminal::sanitize;
 
 /// The first words of a saved run file.
 pub const RUN_LEAD: &str = "hashslot session";
@@ -71,11 +72,6 @@ pub(crate) fn open_new(path: &Path, is_private: bool) -> io::Result<File> {
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     }
     options.open(path)
-}
-
-/// Formats a path for a message, with control characters replaced.
-pub fn shown(path: &Path) -> String {
-    sanitize(&path.display().to_string())
 }
 
 fn unwritable(path: &Path, error: &io::Error) -> Failure {
@@ -209,31 +205,4 @@ fn with_suffix(path: &Path, end: &str) -> PathBuf {
     let mut name = OsString::from(path);
     name.push(end);
     PathBuf::from(name)
-}
-
-/// A text file in any encoding that [`Document`] reads.
-pub fn read_text(path: &Path) -> Result<String, Failure> {
-    decode(path, &fs::read(path).map_err(|error| unreadable(path, error))?)
-}
-
-/// Decodes the contents of the text file `path`.
-pub(crate) fn decode(path: &Path, bytes: &[u8]) -> Result<String, Failure> {
-    if bytes.starts_with(b"PK\x03\x04") {
-        return Err(unreadable(path, "it is a spreadsheet or an archive; save it as text or CSV"));
-    }
-    let document = Document::read(bytes).map_err(|why| unreadable(path, why))?;
-    Ok(document.text.into_owned())
-}
-
-pub(crate) fn unreadable(path: &Path, why: impl std::fmt::Display) -> Failure {
-    Failure::usage(format!("{} cannot be read: {why}", shown(path)))
-}
-
-/// Reads a password from the first line of a file. Fails if that line is empty.
-pub fn first_line(path: &Path) -> Result<String, Failure> {
-    let text = read_text(path)?;
-    text.lines().next().filter(|line| !line.is_empty()).map(str::to_owned).ok_or_else(|| {
-        let said = format!("the first line of {} is empty: write the password there", shown(path));
-        Failure::usage(said)
-    })
 }

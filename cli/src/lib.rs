@@ -8,27 +8,20 @@ pub mod class;
 pub mod class_list;
 mod compat;
 pub mod course;
-pub mod failure;
 pub mod file;
 pub mod lessons;
 pub mod node_settings;
-pub mod output;
 pub mod overwritten;
-#[doc(hidden)]
-pub mod parallel;
-#[doc(hidden)]
-pub mod plural;
 pub mod profile;
-pub mod progress;
 #[cfg(unix)]
 pub mod real;
 pub mod serve;
 pub mod shape;
-#[doc(hidden)]
-pub mod signals;
-pub mod terminal;
-pub mod tls;
 mod web_assets;
+
+pub use hashslot_host::{errln, failure, output, progress, terminal, tls};
+#[doc(hidden)]
+pub use hashslot_host::{parallel, plural, signals};
 
 #[cfg(unix)]
 #[doc(hidden)]

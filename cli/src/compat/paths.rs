@@ -95,8 +95,3 @@ pub mod in_serve_http {
     #[deprecated(note = "renamed to `AppState`")]
     pub type World = crate::serve::http::AppState;
 }
-
-/// The former names in `hashslot::terminal`.
-pub mod in_terminal {
-    pub use crate::terminal::{Style as Ink, sanitize as harmless};
-}

@@ -270,12 +270,11 @@ fn the_adapter_imports_in_one_direction() {
 #[test]
 fn one_file_handles_signals() {
     const HANDLERS: [&str; 4] = ["tokio::signal", "signal_hook", "ctrlc", "sigaction"];
-    let installs_handler = |file: &File| {
-        file.is_in("cli/src/") && HANDLERS.iter().any(|name| file.text.contains(name))
-    };
+    let installs_handler =
+        |file: &File| file.is_in("cli/") && HANDLERS.iter().any(|name| file.text.contains(name));
     let files = files();
     let found = files.iter().filter(|file| installs_handler(file)).map(|file| &file.path[..]);
-    assert_eq!(found.collect::<Vec<_>>(), ["cli/src/signals.rs"]);
+    assert_eq!(found.collect::<Vec<_>>(), ["cli/host/src/signals.rs"]);
 }
 
 #[test]
@@ -290,15 +289,18 @@ fn a_node_only_composes_its_parts() {
 
 #[test]
 fn the_program_prints_and_writes_files_in_one_way() {
-    const OWNERS: [&str; 4] = ["output.rs", "progress.rs", "terminal.rs", "file.rs"];
+    const OWNERS: [&str; 4] = [
+        "cli/host/src/output.rs",
+        "cli/host/src/progress.rs",
+        "cli/host/src/terminal.rs",
+        "cli/src/file.rs",
+    ];
     const CALLS: [&str; 5] = ["println!", "eprint!", "io::stderr()", "fs::write(", "File::create"];
     nothing(|file| {
-        let Some(name) = file.path.strip_prefix("cli/src/").filter(|_| file.is_rust()) else {
-            return Vec::new();
-        };
+        let is_program = file.is_in("cli/") && file.path.contains("/src/") && file.is_rust();
         // The files of real nodes are in folders of their own.
-        let is_adapter = name.starts_with("real/") && !name.starts_with("real/diff/");
-        if OWNERS.contains(&name) || is_adapter || file.is_test() {
+        let is_adapter = file.is_in("cli/src/real/") && !file.is_in("cli/src/real/diff/");
+        if !is_program || OWNERS.contains(&&file.path[..]) || is_adapter || file.is_test() {
             return Vec::new();
         }
         let found = CALLS.iter().filter(|call| file.code().contains(**call));

@@ -22,7 +22,7 @@ pub mod translations;
 pub mod trials;
 
 // The core has no threads, and a dependency on the CLI would double the build.
-#[path = "../../../cli/src/parallel.rs"]
+#[path = "../../../cli/host/src/parallel.rs"]
 mod parallel;
 
 use std::path::{Path, PathBuf};

@@ -15,7 +15,7 @@ use tokio_rustls::rustls::server::ParsedCertificate;
 use tokio_rustls::rustls::{ClientConfig, DigitallySignedStruct, Error};
 use tokio_rustls::rustls::{RootCertStore, SignatureScheme};
 
-use crate::file::shown;
+use crate::text_file::shown;
 
 /// Fails if the CPU lacks an instruction that the TLS library requires; the library would panic.
 pub fn check_processor() -> io::Result<()> {

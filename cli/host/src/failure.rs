@@ -18,7 +18,6 @@ pub enum Failure {
     /// The work could not be done, or only in part; the details have already been printed.
     Unable,
     /// The user pressed Ctrl-C.
-    #[cfg_attr(not(unix), allow(dead_code))]
     Interrupted,
     /// The user closed the input. Not an error.
     Left,

@@ -3,8 +3,9 @@
 //! Colours are disabled for pipes and files, and if NO_COLOR is non-empty (<https://no-color.org>).
 //! They never carry information that the text lacks.
 
+// The names of earlier releases.
 #[doc(hidden)]
-pub use crate::compat::in_terminal::*;
+pub use self::{Style as Ink, sanitize as harmless};
 
 use std::env;
 use std::io::{self, IsTerminal};

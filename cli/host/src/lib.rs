@@ -1,0 +1,14 @@
+//! What the `hashslot` program and its adapter both need from the operating system.
+//!
+//! A process has one terminal and one handler for each signal, so both crates must share their
+//! owners. `hashslot` re-exports these modules.
+
+pub mod failure;
+pub mod output;
+pub mod parallel;
+pub mod plural;
+pub mod progress;
+pub mod signals;
+pub mod terminal;
+pub mod text_file;
+pub mod tls;
