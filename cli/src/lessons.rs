@@ -146,7 +146,7 @@ pub fn note_config(lesson: &hashslot_core::lesson::Lesson) {
 
 /// Fails if the lesson has a `config` section, which does not apply to real nodes.
 pub fn refuse_config(lesson: &hashslot_core::lesson::Lesson) -> Result<(), Failure> {
-    let said = "`config` works only in the simulator: write these settings as `$ config` steps";
+    let said = hashslot_lesson::CONFIG_IS_SIMULATED;
     lesson.front.config.is_empty().then_some(()).ok_or_else(|| Failure::usage(said))
 }
 

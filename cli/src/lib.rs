@@ -13,12 +13,12 @@ pub mod lessons;
 pub mod node_settings;
 pub mod overwritten;
 pub mod profile;
-#[cfg(unix)]
-pub mod real;
 pub mod serve;
 pub mod shape;
 mod web_assets;
 
+#[cfg(unix)]
+pub use hashslot_adapter as real;
 pub use hashslot_host::{errln, failure, output, progress, terminal, tls};
 #[doc(hidden)]
 pub use hashslot_host::{parallel, plural, signals};

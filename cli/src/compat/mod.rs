@@ -2,13 +2,7 @@
 
 #![allow(deprecated)]
 
-#[cfg(unix)]
-pub(crate) mod existing;
-#[cfg(unix)]
-pub(crate) mod interrupt;
 mod methods;
-#[cfg(unix)]
-pub(crate) mod nodes;
 mod paths;
 pub(crate) mod voters;
 

@@ -162,7 +162,7 @@ fn only_the_slow_tests_are_left_to_conformance() {
 fn examples_have_no_private_addresses() {
     /// Docker networks that a text describes or creates.
     const NETWORKS: [(&str, &str); 5] = [
-        ("cli/src/real/backend/docker/network.rs", "10.201."),
+        ("cli/adapter/src/backend/docker/network.rs", "10.201."),
         ("core/tools/analysis/src/deploy/compose", "172.30.77."),
         ("docs/lessons/en/04-", "172.18.0."),
         ("docs/lessons/en/24-", "172.28.0."),
@@ -240,7 +240,7 @@ const ADAPTER_LAYERS: [&str; 8] =
 /// An import from the adapter's facade would hide its layer, so it counts as a violation too.
 #[test]
 fn the_adapter_imports_in_one_direction() {
-    const ROOT: &str = "cli/src/real/";
+    const ROOT: &str = "cli/adapter/src/";
     for (height, layer) in ADAPTER_LAYERS.into_iter().enumerate() {
         let is_in_layer = |file: &File| file.is_in(&format!("{ROOT}{layer}"));
         assert!(files().iter().any(is_in_layer), "{layer} is gone");
@@ -250,10 +250,10 @@ fn the_adapter_imports_in_one_direction() {
                 return Vec::new();
             }
             let allowed = &ADAPTER_LAYERS[..=height];
-            let paths = file.code().split("crate::real::").skip(1);
+            let paths = file.code().split("crate::").skip(1);
             let heads = paths.flat_map(|path| path.split([':', ';', ']', ')', '`']).next());
             let mut found: Vec<String> = heads
-                .filter(|head| !allowed.contains(head))
+                .filter(|head| !allowed.contains(head) && *head != "compat")
                 .map(|head| format!("{} may not use `{head}`", file.path))
                 .collect();
 
@@ -299,7 +299,7 @@ fn the_program_prints_and_writes_files_in_one_way() {
     nothing(|file| {
         let is_program = file.is_in("cli/") && file.path.contains("/src/") && file.is_rust();
         // The files of real nodes are in folders of their own.
-        let is_adapter = file.is_in("cli/src/real/") && !file.is_in("cli/src/real/diff/");
+        let is_adapter = file.is_in("cli/adapter/src/") && !file.is_in("cli/adapter/src/diff/");
         if !is_program || OWNERS.contains(&&file.path[..]) || is_adapter || file.is_test() {
             return Vec::new();
         }

@@ -13,7 +13,7 @@ use crate::{cargo, execute, root};
 
 /// The crates whose paths are listed, and the crates whose items they re-export.
 const CRATES: [&str; 2] = ["hashslot_core", "hashslot"];
-const LAYERS: [&str; 13] = [
+const LAYERS: [&str; 14] = [
     "base",
     "store",
     "node",
@@ -27,6 +27,7 @@ const LAYERS: [&str; 13] = [
     "report",
     "doctor",
     "host",
+    "adapter",
 ];
 const HEAD: &str = "\
 # Every released Rust name, after the release that first had it. README.md describes the format.

@@ -35,3 +35,7 @@ pub use player::{Horizon, LESSON, LessonState, Pause, Player, STEP_GAP, StepReco
 pub use refusal::Refusal;
 pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};
 pub use transcript::perform;
+
+/// The reason why real nodes refuse a lesson whose front matter has `config`.
+pub const CONFIG_IS_SIMULATED: &str =
+    "`config` works only in the simulator: write these settings as `$ config` steps";

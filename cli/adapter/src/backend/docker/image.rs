@@ -1,0 +1,153 @@
+//! Finds, pulls or imports the image for nodes. Any image with redis-server 7.0 or newer works.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use bollard::errors::Error;
+use bollard::models::CreateImageInfo;
+use bollard::query_parameters::CreateImageOptionsBuilder;
+use bollard::{Docker, body_full};
+use bytes::Bytes;
+use futures_util::StreamExt;
+use hashslot_host::progress;
+
+use super::engine::{error_message, status};
+use crate::error::LiveError;
+
+/// The official image of the simulated Redis version.
+pub const DEFAULT_IMAGE: &str = "redis:7.0.15";
+/// The timeout for pulling an image.
+const PULL_TIMEOUT: Duration = Duration::from_secs(600);
+/// Docker counts megabytes in powers of ten.
+const MEGABYTE: i64 = 1_000_000;
+
+/// Whether the daemon has the image locally.
+pub async fn exists(api: &Docker, image: &str) -> Result<bool, LiveError> {
+    match api.inspect_image(image).await {
+        Ok(_) => Ok(true),
+        Err(error) if status(&error) == Some(404) => Ok(false),
+        Err(error) => {
+            let why = error_message(&error);
+            Err(LiveError::engine(format!(
+                "the engine cannot look up the image {image}: {why}; check `docker image ls`"
+            )))
+        }
+    }
+}
+
+/// Pulls the image if it is missing. The error offers `option` as the way to name another one.
+pub async fn ensure(api: &Docker, image: &str, option: &str) -> Result<(), LiveError> {
+    if exists(api, image).await? {
+        return Ok(());
+    }
+
+    let fetched = tokio::time::timeout(PULL_TIMEOUT, pull(api, image)).await;
+    progress::set("");
+
+    let why = match fetched {
+        Ok(Ok(())) => return Ok(()),
+        Ok(Err(error)) => error_message(&error),
+        Err(_) => format!("it took more than {} s", PULL_TIMEOUT.as_secs()),
+    };
+    Err(LiveError::engine(format!(
+        "there is no image {image}, and it cannot be fetched ({why}): fetch it where there is a \
+         network (docker pull {image}; docker save, docker load), or name one that is there with \
+         {option}"
+    )))
+}
+
+/// Creates an image from a tar archive of its file system, replacing any image of that name.
+pub async fn import(api: &Docker, image: &str, files: Bytes) -> Result<(), LiveError> {
+    let (name, tag) = image.rsplit_once(':').unwrap_or((image, "latest"));
+    let options = CreateImageOptionsBuilder::default().from_src("-").repo(name).tag(tag).build();
+    let mut events = api.create_image(Some(options), Some(body_full(files)), None);
+    while let Some(event) = events.next().await {
+        event.map_err(|error| {
+            let why = error_message(&error);
+            LiveError::engine(format!("the engine cannot make the image {image}: {why}"))
+        })?;
+    }
+    Ok(())
+}
+
+async fn pull(api: &Docker, image: &str) -> Result<(), Error> {
+    let tagged = match image.rsplit('/').next().is_some_and(|name| name.contains([':', '@'])) {
+        true => image.to_owned(),
+        false => format!("{image}:latest"),
+    };
+    let options = CreateImageOptionsBuilder::default().from_image(&tagged).build();
+
+    // The registry may take seconds to answer at all.
+    let mut download = Download::default();
+    progress::set(download.status(image));
+
+    let mut events = api.create_image(Some(options), None, None);
+    while let Some(event) = events.next().await {
+        download.record(event?);
+        progress::set(download.status(image));
+    }
+    Ok(())
+}
+
+/// The progress of a pull, summed over the layers that have begun to download.
+#[derive(Default)]
+struct Download {
+    layers: BTreeMap<String, Layer>,
+}
+
+#[derive(Default)]
+struct Layer {
+    received: i64,
+    size: i64,
+}
+
+impl Download {
+    fn record(&mut self, event: CreateImageInfo) {
+        let Some(id) = event.id else { return };
+        let layer = self.layers.entry(id).or_default();
+        let detail = event.progress_detail.unwrap_or_default();
+
+        // "Extracting" counts the same bytes again, from zero.
+        match event.status.as_deref() {
+            Some("Downloading") => {
+                layer.received = detail.current.unwrap_or_default();
+                layer.size = detail.total.unwrap_or_default();
+            }
+            Some("Download complete") => layer.received = layer.received.max(layer.size),
+            _ => {}
+        }
+    }
+
+    /// The text of the progress line. It has no total, which grows whenever another layer begins.
+    fn status(&self, image: &str) -> String {
+        let received: i64 = self.layers.values().map(|layer| layer.received).sum();
+        match received / MEGABYTE {
+            0 => format!("pulling the image {image}"),
+            megabytes => format!("pulling the image {image}: {megabytes} MB so far"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_pull_counts_each_downloaded_byte_once() {
+        let mut download = Download::default();
+        let mut status_after = |id: &str, status: &str, megabytes: i64| {
+            let detail = json!({"current": megabytes * MEGABYTE, "total": 30 * MEGABYTE});
+            let event = json!({"id": id, "status": status, "progressDetail": detail});
+            download.record(serde_json::from_value(event).unwrap());
+            download.status("redis:7")
+        };
+        assert_eq!(status_after("a", "Pulling fs layer", 0), "pulling the image redis:7");
+        assert_eq!(status_after("a", "Downloading", 4), "pulling the image redis:7: 4 MB so far");
+        assert!(status_after("a", "Downloading", 9).contains(" 9 MB"));
+        assert!(status_after("b", "Downloading", 2).contains(" 11 MB"));
+        assert!(status_after("a", "Download complete", 0).contains(" 32 MB"));
+        assert!(status_after("a", "Extracting", 1).contains(" 32 MB"));
+    }
+}

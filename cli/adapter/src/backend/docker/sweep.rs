@@ -1,0 +1,184 @@
+//! Removes the containers and networks that hashslot created, identified by their labels.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use bollard::Docker;
+use bollard::query_parameters::{ListContainersOptionsBuilder, ListNetworksOptionsBuilder};
+use tokio::task::JoinSet;
+use tokio::time::sleep;
+
+use super::container;
+use super::engine::{Docker as Engine, error_message, status};
+use crate::backend::owner::{OWNER, Owner, RUN};
+use crate::error::LiveError;
+
+/// How often removal is attempted: a container may still be in creation, or in removal by another
+/// process.
+const ATTEMPTS: u32 = 20;
+const RETRY_DELAY: Duration = Duration::from_millis(250);
+
+/// A labelled container or network.
+struct Resource {
+    id: String,
+    name: String,
+    labels: HashMap<String, String>,
+}
+
+/// Removes the leftovers of runs whose process has ended. Returns one message for each resource
+/// removed or skipped.
+pub fn sweep(engine: &Engine) -> Result<Vec<String>, LiveError> {
+    engine.run(async {
+        let api = engine.api();
+        let mut messages = Vec::new();
+        let containers = orphaned(containers(api, RUN).await?, "container", &mut messages);
+        for resource in &containers {
+            messages.push(format!("removed container {}", resource.name));
+        }
+        remove_containers(api, containers).await?;
+        for resource in orphaned(networks(api, RUN).await?, "network", &mut messages) {
+            remove_network(api, &resource).await?;
+            messages.push(format!("removed network {}", resource.name));
+        }
+        Ok(messages)
+    })
+}
+
+/// Returns the resources whose owner is gone, and appends a message to `messages` for each of the
+/// others.
+fn orphaned(resources: Vec<Resource>, kind: &str, messages: &mut Vec<String>) -> Vec<Resource> {
+    let mut gone = Vec::new();
+    for resource in resources {
+        let name = &resource.name;
+        let owner = resource.labels.get(OWNER).map_or("", String::as_str);
+        match Owner::read(owner) {
+            Owner::Gone => gone.push(resource),
+            Owner::Alive => messages.push(format!("left {kind} {name}: its run is still active")),
+            Owner::Elsewhere => messages.push(format!(
+                "left {kind} {name}: it was made on another machine; clean up there, or remove it \
+                 by hand"
+            )),
+        }
+    }
+    gone
+}
+
+/// Removes all containers and networks of a run, retrying on failure.
+pub async fn remove_run(api: &Docker, run: &str) -> Result<(), LiveError> {
+    let label = format!("{RUN}={run}");
+    let mut verdict = Ok(());
+    for _ in 0..ATTEMPTS {
+        verdict = remove_labelled(api, &label).await;
+        if verdict.is_ok() {
+            break;
+        }
+        sleep(RETRY_DELAY).await;
+    }
+    verdict
+}
+
+async fn remove_labelled(api: &Docker, label: &str) -> Result<(), LiveError> {
+    remove_containers(api, containers(api, label).await?).await?;
+    for network in networks(api, label).await? {
+        remove_network(api, &network).await?;
+    }
+    Ok(())
+}
+
+async fn containers(api: &Docker, label: &str) -> Result<Vec<Resource>, LiveError> {
+    let filters = HashMap::from([("label", vec![label])]);
+    let options = ListContainersOptionsBuilder::default().all(true).filters(&filters).build();
+    let found = api.list_containers(Some(options)).await.map_err(|error| list_error(&error))?;
+    let resources = found.into_iter().filter_map(|one| {
+        let name = one.names.unwrap_or_default().into_iter().next().unwrap_or_default();
+        let name = name.trim_start_matches('/').to_owned();
+        Some(Resource { id: one.id?, name, labels: one.labels.unwrap_or_default() })
+    });
+    Ok(resources.collect())
+}
+
+async fn networks(api: &Docker, label: &str) -> Result<Vec<Resource>, LiveError> {
+    let filters = HashMap::from([("label", vec![label])]);
+    let options = ListNetworksOptionsBuilder::default().filters(&filters).build();
+    let found = api.list_networks(Some(options)).await.map_err(|error| list_error(&error))?;
+    let resources = found.into_iter().filter_map(|one| {
+        let (name, labels) = (one.name.unwrap_or_default(), one.labels.unwrap_or_default());
+        Some(Resource { id: one.id?, name, labels })
+    });
+    Ok(resources.collect())
+}
+
+/// Removes containers concurrently, with their anonymous volumes. A container that is already gone
+/// is not an error.
+async fn remove_containers(api: &Docker, resources: Vec<Resource>) -> Result<(), LiveError> {
+    let mut removals = JoinSet::new();
+    for resource in resources {
+        removals.spawn(remove_container(api.clone(), resource));
+    }
+    removals.join_all().await.into_iter().collect()
+}
+
+async fn remove_container(api: Docker, resource: Resource) -> Result<(), LiveError> {
+    let mut removed = container::remove(&api, &resource.id).await;
+
+    // A conflict means that another removal is under way. The container exists until that ends.
+    for _ in 1..ATTEMPTS {
+        if !removed.as_ref().is_err_and(|error| status(error) == Some(409)) {
+            break;
+        }
+        sleep(RETRY_DELAY).await;
+        removed = container::remove(&api, &resource.id).await;
+    }
+
+    match removed {
+        Err(error) if status(&error) != Some(404) => {
+            let why = error_message(&error);
+            Err(LiveError::engine(format!("cannot remove container {}: {why}", resource.name)))
+        }
+        Ok(()) | Err(_) => Ok(()),
+    }
+}
+
+async fn remove_network(api: &Docker, resource: &Resource) -> Result<(), LiveError> {
+    match api.remove_network(&resource.id).await {
+        Err(error) if status(&error) != Some(404) => {
+            let why = error_message(&error);
+            Err(LiveError::engine(format!("cannot remove network {}: {why}", resource.name)))
+        }
+        Ok(()) | Err(_) => Ok(()),
+    }
+}
+
+fn list_error(error: &bollard::errors::Error) -> LiveError {
+    let why = error_message(error);
+    LiveError::engine(format!("the engine does not list what it has: {why}; run `hashslot clean`"))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicU32, Ordering};
+
+    use axum::Router;
+    use axum::http::StatusCode;
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_removal_that_is_under_way_is_awaited() {
+        static REQUESTS: AtomicU32 = AtomicU32::new(0);
+        let engine =
+            Router::new().fallback(async || match REQUESTS.fetch_add(1, Ordering::Relaxed) {
+                0 => StatusCode::CONFLICT,
+                _ => StatusCode::NOT_FOUND,
+            });
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let host = format!("tcp://{}", listener.local_addr().unwrap());
+        tokio::spawn(axum::serve(listener, engine).into_future());
+
+        let api = Docker::connect_with_host(&host).unwrap();
+        let probe = Resource { id: "a".into(), name: "probe".into(), labels: HashMap::new() };
+        remove_container(api, probe).await.unwrap();
+        assert_eq!(REQUESTS.load(Ordering::Relaxed), 2);
+    }
+}

@@ -1,0 +1,475 @@
+//! Finds behaviour of a real cluster that no simulated run showed.
+//!
+//! The recordings are aligned step by step, and each step is compared by these rules:
+//! 1. Replies: at least one simulated cluster gives exactly the same reply, now or slightly later.
+//! 2. The duration of a `run until`: between the shortest and the longest simulated one, widened by
+//!    half of their spread and by [`SLACK`], because a real machine has other load.
+//! 3. Log lines written while time passed: each kind of real line occurs in a simulated cluster at
+//!    that step or an adjacent one, and each kind that all simulated clusters write occurs in the
+//!    real log. Which of several equivalent nodes writes a line is random, so it is ignored; rule 5
+//!    compares each node's view.
+//! 4. Numbers in a log line: within the bounds that the simulator's rules define, if any.
+//! 5. Node views: at least one simulated cluster shows the same value now, slightly later, or at
+//!    the previous step. A value counts as different only if it stays so for about a second, to
+//!    allow for messages in flight. The effect of starting or stopping a node is compared at the
+//!    next command or after time has passed, because a real start is not instant.
+
+use std::collections::BTreeSet;
+
+use hashslot_core::base::SimDuration;
+use hashslot_core::node::{Profile, spec_of};
+use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
+use serde::Serialize;
+
+use super::bounds;
+use super::recording::{RecordedStep, Recording};
+use super::rules::{Rule, explained_by, likely_rule};
+use super::snapshot::{ViewKey, ViewSnapshot};
+use crate::plan::lines::FINAL_WAIT;
+use crate::plan::step_output::waits_for_redis_cli;
+
+/// How much longer or shorter a step may take on a real machine.
+const SLACK: SimDuration = SimDuration::from_millis(500);
+/// A wait shorter than this counts as instant: polling all real nodes can take this long even if
+/// the condition already holds.
+const POLL_LATENCY: SimDuration = SimDuration::from_millis(200);
+/// How long a view must stay different to count, to allow for messages in flight.
+const SETTLE_TIME: SimDuration = SimDuration::from_millis(900);
+/// Maximum number of steps between a kill and the step that reads the log lines it caused.
+const KILLS_BEFORE: usize = 2;
+/// Maximum number of distinct simulator results shown for one difference.
+const SHOWN_MAX: usize = 3;
+
+/// The kind of observation that differs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Kind {
+    Reply,
+    Timing,
+    Log,
+    View,
+}
+
+/// An observation on the real cluster that no simulated run matched.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Difference {
+    /// The zero-based index of the step.
+    pub step: usize,
+    /// The step's one-based line in the lesson; 0 for the final wait after the last step.
+    pub line: usize,
+    /// The text of the step as executed.
+    pub action: String,
+    pub kind: Kind,
+    /// The location of the difference, such as a node's log or a field of a reply.
+    pub place: String,
+    /// The values in the simulated runs, each with the number of seeds that gave it.
+    pub expected: Vec<String>,
+    pub observed: String,
+    /// For a log line: milliseconds since the first log line of the step.
+    pub at_ms: Option<i64>,
+    pub rule: &'static Rule,
+    /// Whether `rule` documents this difference as expected.
+    pub is_explained: bool,
+    /// For a reply: `expected` and `observed` as redis-cli prints them.
+    #[serde(skip)]
+    printed: Option<PrintedReplies>,
+}
+
+impl Difference {
+    /// Returns the simulated values and the real one, as redis-cli prints them.
+    pub(crate) fn printed(&self) -> (&[String], &str) {
+        match &self.printed {
+            Some(printed) => (&printed.expected, &printed.observed),
+            None => (&self.expected, &self.observed),
+        }
+    }
+
+    /// Whether the real reply prints like a simulated one, and differs only in the protocol.
+    pub(crate) fn is_hidden_in_print(&self) -> bool {
+        self.printed.as_ref().is_some_and(|printed| printed.are_alike)
+    }
+
+    /// Returns the printed values, or the compared ones if printing hides the difference.
+    pub(crate) fn readable(&self) -> (&[String], &str) {
+        if self.is_hidden_in_print() { (&self.expected, &self.observed) } else { self.printed() }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct PrintedReplies {
+    expected: Vec<String>,
+    observed: String,
+    are_alike: bool,
+}
+
+/// A difference with its context, before a rule is assigned to it.
+pub(super) struct Mismatch<'a> {
+    pub taken: &'a RecordedStep,
+    pub kind: Kind,
+    pub place: String,
+    pub expected: Vec<String>,
+    pub observed: String,
+    pub at_ms: Option<i64>,
+    /// Whether a one-way partition is in effect.
+    pub is_half_cut: bool,
+    /// Whether a node was killed since time last passed.
+    pub is_after_kill: bool,
+    /// Whether a node is killed before time passes again.
+    pub is_before_kill: bool,
+    /// Whether a machine or a zone was restored since time last passed.
+    pub is_after_restore: bool,
+    /// The adjacent real steps whose logs are compared together with this one.
+    pub beside: Vec<&'a RecordedStep>,
+}
+
+/// Compares the real recording with the simulated ones and returns all differences in step order.
+pub fn differences(
+    real: &Recording,
+    simulated: &[Recording],
+    profile: &Profile,
+    ignored: &[&str],
+) -> Vec<Difference> {
+    let sides = Comparison { real, simulated, profile, ignored };
+    let mut all = Vec::new();
+    let mut half_cut = false;
+    for (index, taken) in real.steps.iter().enumerate() {
+        half_cut = is_one_way_partition(half_cut, &taken.action);
+        if taken.came.not_done.is_some() {
+            continue;
+        }
+        let mut found = Vec::new();
+        found.extend(sides.check_reply(index));
+        found.extend(sides.check_timing(index));
+        found.extend(sides.check_logs(index));
+        found.extend(sides.check_bounds(index));
+        found.extend(sides.check_views(index));
+        for mut one in found {
+            one.is_half_cut = half_cut;
+            one.is_after_kill = sides.is_after_kill(index);
+            one.is_before_kill = sides.is_before_kill(index);
+            one.is_after_restore = sides.is_after_restore(index);
+            let explained = explained_by(&one);
+            all.push(Difference {
+                step: index,
+                line: taken.line,
+                action: taken.action.to_string(),
+                kind: one.kind,
+                rule: explained.unwrap_or_else(|| likely_rule(&one)),
+                is_explained: explained.is_some(),
+                place: sanitize(&one.place),
+                expected: one.expected.iter().map(|text| sanitize(text)).collect(),
+                observed: sanitize(&one.observed),
+                at_ms: one.at_ms,
+                printed: (one.kind == Kind::Reply).then(|| sides.printed_replies(index)),
+            });
+        }
+    }
+    all
+}
+
+fn is_one_way_partition(was: bool, action: &Line) -> bool {
+    use hashslot_core::sim::step::PathDirection;
+    match action {
+        Line::Step(Step::Cut { way: PathDirection::OneWay, .. }) => true,
+        Line::Step(Step::Heal(_)) => false,
+        _ => was,
+    }
+}
+
+struct Comparison<'a> {
+    real: &'a Recording,
+    simulated: &'a [Recording],
+    profile: &'a Profile,
+    /// Parts of node views, and commands such as `cluster|info`, that are not compared.
+    ignored: &'a [&'a str],
+}
+
+impl<'a> Comparison<'a> {
+    fn mismatch(&self, index: usize, kind: Kind, place: &str) -> Mismatch<'a> {
+        Mismatch {
+            taken: &self.real.steps[index],
+            kind,
+            place: place.to_owned(),
+            expected: Vec::new(),
+            observed: String::new(),
+            at_ms: None,
+            is_half_cut: false,
+            is_after_kill: false,
+            is_before_kill: false,
+            is_after_restore: false,
+            beside: self.adjacent_steps(index).into_iter().map(|at| &self.real.steps[at]).collect(),
+        }
+    }
+
+    /// Returns step `index` of every simulated recording.
+    fn simulated_steps(&self, index: usize) -> impl Iterator<Item = &'a RecordedStep> + use<'a> {
+        self.simulated.iter().filter_map(move |recording| recording.steps.get(index))
+    }
+
+    fn check_reply(&self, index: usize) -> Option<Mismatch<'a>> {
+        if let Line::Step(step) = &self.real.steps[index].action
+            && let Some(spec) = step.sent_command().and_then(|args| spec_of(&args))
+            && self.ignored.contains(&spec.name)
+        {
+            return None;
+        }
+        let real = self.real.steps[index].came.said.first()?;
+        let is_known = self.simulated_steps(index).any(|taken| taken.came.said.contains(real));
+        let first = |taken: &RecordedStep| taken.came.said.first().map(|said| shown(said));
+        (!is_known).then(|| Mismatch {
+            expected: tally(self.simulated_steps(index).filter_map(first)),
+            observed: shown(real),
+            ..self.mismatch(index, Kind::Reply, "the answer")
+        })
+    }
+
+    fn printed_replies(&self, index: usize) -> PrintedReplies {
+        // Replies that differ only in masked parts count as one.
+        let first_like = |taken: &RecordedStep| {
+            let said = taken.came.said.first();
+            self.simulated_steps(index).find(|other| other.came.said.first() == said).map(printed)
+        };
+        let expected: Vec<String> = self.simulated_steps(index).filter_map(first_like).collect();
+        let observed = printed(&self.real.steps[index]);
+        let are_alike = expected.contains(&observed);
+        PrintedReplies { expected: tally(expected.into_iter()), observed, are_alike }
+    }
+
+    fn check_timing(&self, index: usize) -> Option<Mismatch<'a>> {
+        let taken = &self.real.steps[index];
+        let Line::Step(Step::RunUntil { .. }) = &taken.action else { return None };
+        let timed_out =
+            |taken: &RecordedStep| taken.came.said.first().is_some_and(|said| !said.is_empty());
+        let spans: Vec<u64> = self
+            .simulated_steps(index)
+            .filter(|taken| !timed_out(taken))
+            .map(|taken| taken.came.took.micros())
+            .collect();
+        let (low, high) = (*spans.iter().min()?, *spans.iter().max()?);
+        let slack = (high - low) / 2 + SLACK.micros();
+        let took = taken.came.took.micros();
+        let fits = (low.saturating_sub(slack)..=high + slack).contains(&took);
+        (!fits && !timed_out(taken)).then(|| Mismatch {
+            expected: vec![format!("{} to {} ms", low / 1_000, high / 1_000)],
+            observed: format!("{} ms", took / 1_000),
+            ..self.mismatch(index, Kind::Timing, "how long it took")
+        })
+    }
+
+    fn check_logs(&self, index: usize) -> Vec<Mismatch<'a>> {
+        let taken = &self.real.steps[index];
+        if !taken.lets_time_pass() || !taken.came.has_logs {
+            return Vec::new();
+        }
+        let beside = self.adjacent_steps(index);
+        let expected: BTreeSet<&str> = beside
+            .iter()
+            .flat_map(|&at| self.simulated_steps(at))
+            .flat_map(RecordedStep::kinds)
+            .collect();
+        let mut found = Vec::new();
+        let mut reported = BTreeSet::new();
+        // A simulated node may write the same line just after its recording ends.
+        let is_last = index + 1 == self.real.steps.len();
+        let judged_ms =
+            if is_last { (FINAL_WAIT.millis() - SLACK.millis()) as i64 } else { i64::MAX };
+        for logged in taken.came.logged.iter().filter(|logged| logged.at_ms < judged_ms) {
+            if !expected.contains(&logged.kind[..]) && reported.insert((logged.node, &logged.kind))
+            {
+                found.push(Mismatch {
+                    expected: vec!["no such line".to_owned()],
+                    observed: logged.text.clone(),
+                    at_ms: Some(logged.at_ms),
+                    ..self.mismatch(index, Kind::Log, &format!("the log of {}", logged.node))
+                });
+            }
+        }
+        let mut always = self.simulated_steps(index).map(RecordedStep::kinds);
+        let first = always.next().unwrap_or_default();
+        let always = always.fold(first, |all, one| &all & &one);
+        let is_logged =
+            |one: &&str| beside.iter().any(|&at| self.real.steps[at].kinds().contains(one));
+        for kind in always.into_iter().filter(|one| !is_logged(one)) {
+            found.push(Mismatch {
+                expected: vec![kind.to_owned()],
+                observed: "no such line".to_owned(),
+                ..self.mismatch(index, Kind::Log, "the logs")
+            });
+        }
+        found
+    }
+
+    /// Whether a node was killed between the last two steps that let time pass, or just before.
+    fn is_after_kill(&self, index: usize) -> bool {
+        self.follows(index, |step| matches!(step, Step::Kill(_) | Step::Terminate(_)))
+    }
+
+    fn is_before_kill(&self, index: usize) -> bool {
+        let last = self.adjacent_steps(index).last().copied().unwrap_or(index);
+        let steps = &self.real.steps[index..=last];
+        steps.iter().any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))))
+    }
+
+    fn is_after_restore(&self, index: usize) -> bool {
+        self.follows(index, |step| {
+            matches!(step, Step::Machine(MachineStep::Act { action: DomainAction::Restore, .. }))
+        })
+    }
+
+    fn follows(&self, index: usize, is_it: fn(&Step) -> bool) -> bool {
+        // The first step that lets time pass reads the logs of all steps before it.
+        let from =
+            self.adjacent_steps(index).first().copied().filter(|&at| at < index).unwrap_or(0);
+        let steps = &self.real.steps[from.saturating_sub(KILLS_BEFORE)..=index];
+        steps.iter().any(|taken| matches!(&taken.action, Line::Step(step) if is_it(step)))
+    }
+
+    /// Returns step `index` and the adjacent steps that let time pass. Several conditions can
+    /// become true between two polls of real nodes, so a step that took no time extends the window
+    /// to the next one.
+    fn adjacent_steps(&self, index: usize) -> Vec<usize> {
+        let taken = |at: &usize| &self.real.steps[*at];
+        let timed = |at: &usize| taken(at).lets_time_pass();
+        let until_time_passed = |all: &mut dyn Iterator<Item = usize>| {
+            let mut near = Vec::new();
+            for at in all.filter(timed) {
+                near.push(at);
+                if taken(&at).came.took >= POLL_LATENCY {
+                    break;
+                }
+            }
+            near
+        };
+        let mut near = until_time_passed(&mut (0..index).rev());
+        near.reverse();
+        near.push(index);
+        near.extend(until_time_passed(&mut (index + 1..self.real.steps.len())));
+        near
+    }
+
+    fn check_bounds(&self, index: usize) -> Vec<Mismatch<'a>> {
+        let lines = self.real.steps[index].came.logged.iter();
+        let beyond = lines.filter_map(|logged| {
+            let wanted = bounds::violation(&logged.text, self.profile)?;
+            Some(Mismatch {
+                expected: vec![wanted],
+                observed: logged.text.clone(),
+                at_ms: Some(logged.at_ms),
+                ..self.mismatch(index, Kind::Log, &format!("the log of {}", logged.node))
+            })
+        });
+        beyond.collect()
+    }
+
+    fn check_views(&self, index: usize) -> Vec<Mismatch<'a>> {
+        let Some(look) = self.real.steps[index].came.looks.first() else { return Vec::new() };
+        if !self.compares_views(index) {
+            return Vec::new();
+        }
+        let before = (0..index).rev().find(|at| self.compares_views(*at));
+        let mut places: BTreeSet<&ViewKey> = look.keys().collect();
+        places.extend(self.always_shown(index));
+        places.retain(|place| !self.ignored.contains(&&place.about[..]));
+        let is_new = |place: &ViewKey| before.is_none_or(|at| !self.differs(at, place));
+        let stays =
+            |place: &ViewKey| self.until_time_passed(index).all(|at| self.differs(at, place));
+        let odd = places.into_iter().filter(|place| is_new(place) && stays(place));
+        odd.map(|place| Mismatch {
+            expected: tally(self.simulated_steps(index).filter_map(|taken| {
+                let look = taken.came.looks.first()?;
+                Some(look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()))
+            })),
+            observed: look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()),
+            ..self.mismatch(index, Kind::View, &place.to_string())
+        })
+        .collect()
+    }
+
+    /// Whether node views are compared after this step.
+    fn compares_views(&self, index: usize) -> bool {
+        let taken = &self.real.steps[index];
+        let Line::Step(step) = &taken.action else { return false };
+        taken.lets_time_pass() || waits_for_redis_cli(step) || matches!(step, Step::Command { .. })
+    }
+
+    /// Returns the view keys present in every snapshot of every simulated run at this step.
+    fn always_shown(&self, index: usize) -> BTreeSet<&'a ViewKey> {
+        let mut looks = self.simulated_steps(index).flat_map(|taken| &taken.came.looks);
+        let Some(first) = looks.next() else { return BTreeSet::new() };
+        let mut always: BTreeSet<&ViewKey> = first.keys().collect();
+        for look in looks {
+            always.retain(|place| look.contains_key(place));
+        }
+        always
+    }
+
+    /// Returns the steps from `index` until [`SETTLE_TIME`] has elapsed, or to the last step.
+    fn until_time_passed(&self, index: usize) -> impl Iterator<Item = usize> {
+        let steps = &self.real.steps;
+        let mut passed = SimDuration::ZERO;
+        let mut end = index;
+        while passed < SETTLE_TIME && end + 1 < steps.len() {
+            end += 1;
+            if steps[end].lets_time_pass() {
+                passed = passed + steps[end].came.took;
+            }
+        }
+        index..=end
+    }
+
+    /// Whether the real value at `place` matches no simulated run at this step or the previous one.
+    fn differs(&self, index: usize, place: &ViewKey) -> bool {
+        let Some(look) = self.real.steps[index].came.looks.first() else { return false };
+        let real = look.get(place);
+        let before = index.checked_sub(1).into_iter().flat_map(|at| self.simulated_steps(at));
+        let shows = |look: &ViewSnapshot| look.get(place) == real;
+        let mut known = self.simulated_steps(index).chain(before);
+        !known.any(|taken| taken.came.looks.iter().any(shows))
+    }
+}
+
+const NOTHING: &str = "nothing";
+
+/// Replaces control characters other than newline, so the text is safe to print to a terminal.
+fn sanitize(text: &str) -> String {
+    let shown = |c: char| if c.is_control() && c != '\n' { '\u{fffd}' } else { c };
+    text.chars().map(shown).collect()
+}
+
+/// Returns the output of a step for a person.
+fn printed(taken: &RecordedStep) -> String {
+    match (&taken.action, &taken.came.printed[..]) {
+        (Line::Step(Step::RunUntil { .. }), []) => "it came true".to_owned(),
+        (_, lines) => sanitize(&shown(lines).replace("\r\n", "\n")),
+    }
+}
+
+fn shown(said: &[String]) -> String {
+    match said {
+        [] => NOTHING.to_owned(),
+        lines => lines.join("\n"),
+    }
+}
+
+/// Returns the most frequent distinct values, each with the number of seeds that gave it.
+fn tally(answers: impl Iterator<Item = String>) -> Vec<String> {
+    let mut counts: Vec<(String, usize)> = Vec::new();
+    let mut all = 0;
+    // Further runs repeat these seeds with the timing of the real one.
+    for answer in answers.take(super::SEEDS as usize) {
+        all += 1;
+        match counts.iter_mut().find(|(known, _)| *known == answer) {
+            Some((_, count)) => *count += 1,
+            None => counts.push((answer, 1)),
+        }
+    }
+    counts.sort_by_key(|(_, count)| std::cmp::Reverse(*count));
+    let shown = counts.into_iter().take(SHOWN_MAX).map(|(answer, count)| match count == all {
+        true => answer,
+        false => format!("{answer} (with {count} of {all} seeds)"),
+    });
+    shown.collect()
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,25 @@
+//! Runs a lesson on a real cluster.
+
+use std::convert::Infallible;
+use std::sync::Arc;
+
+use hashslot_core::lesson::{Finding, Lesson};
+use hashslot_core::sim::step::Line;
+
+use crate::plan::lines::for_each_line;
+use crate::steps::Cluster;
+
+/// Runs a whole lesson on `cluster` and returns the deviations from its expected output. `on_line`
+/// is called after each line with its line number, action and output.
+pub fn play(
+    lesson: Arc<Lesson>,
+    cluster: &mut Cluster,
+    mut on_line: impl FnMut(usize, &Line, &[String]),
+) -> Vec<Finding> {
+    let Ok(findings) = for_each_line::<Infallible>(&lesson, |number, line| {
+        let printed = cluster.perform(line);
+        on_line(number, line, &printed);
+        Ok(printed)
+    });
+    findings
+}
