@@ -15,6 +15,8 @@ use std::time::UNIX_EPOCH;
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
+    declare_adapter();
+
     println!("cargo::rerun-if-env-changed=HASHSLOT_SITE");
     let out = PathBuf::from(env_var("OUT_DIR"));
     let site = find_site(&out)?;
@@ -36,6 +38,14 @@ fn main() -> io::Result<()> {
     }
     table.push_str("]\n");
     fs::write(out.join("site.rs"), table)
+}
+
+/// Sets `cfg(adapter)` if the adapter is built in, which takes both its feature and Unix.
+fn declare_adapter() {
+    println!("cargo::rustc-check-cfg=cfg(adapter)");
+    if env::var_os("CARGO_FEATURE_ADAPTER").is_some() && env::var_os("CARGO_CFG_UNIX").is_some() {
+        println!("cargo::rustc-cfg=adapter");
+    }
 }
 
 fn find_site(out: &Path) -> io::Result<PathBuf> {

@@ -2,13 +2,14 @@
 
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
-#[cfg(unix)]
+#[cfg(adapter)]
 use crate::commands::capture::CaptureArgs;
-#[cfg(unix)]
+#[cfg(adapter)]
 use crate::commands::check::CheckArgs;
 use hashslot::class::ClassArgs;
 use hashslot::course::SiteArgs;
 
+#[cfg(adapter)]
 use crate::commands::clean::CleanArgs;
 use crate::commands::completion::CompletionArgs;
 use crate::commands::ctl::CtlArgs;
@@ -19,8 +20,13 @@ use crate::commands::events::EventsArgs;
 use crate::commands::explore::ExploreArgs;
 use crate::commands::export::ExportArgs;
 use crate::commands::new::NewArgs;
+#[cfg(not(adapter))]
+use crate::commands::no_adapter::{
+    AnyArgs as CaptureArgs, AnyArgs as CheckArgs, AnyArgs as CleanArgs, AnyArgs as ReplayArgs,
+    AnyArgs as WatchArgs,
+};
 use crate::commands::odds::OddsArgs;
-#[cfg(unix)]
+#[cfg(adapter)]
 use crate::commands::replay::ReplayArgs;
 use hashslot::serve::{ServeArgs, ServeCommand};
 
@@ -31,7 +37,7 @@ use crate::commands::slot::SlotArgs;
 use crate::commands::sweep::SweepArgs;
 use crate::commands::test::TestArgs;
 use crate::commands::variant::VariantArgs;
-#[cfg(unix)]
+#[cfg(adapter)]
 use crate::commands::watch::WatchArgs;
 
 /// Replaces clap's list, which would repeat every option of `serve`. Marking those as hidden would
@@ -117,18 +123,14 @@ pub enum Command {
     /// Grade students' submissions and export a gradebook
     Results(ResultsArgs),
     /// Replay lessons on a real cluster and compare it with the simulator
-    #[cfg(unix)]
     Replay(ReplayArgs),
     /// Watch a running cluster in the browser (read-only)
-    #[cfg(unix)]
     Watch(WatchArgs),
     /// Diagnose a cluster from its command output or logs (read-only)
     Doctor(DoctorArgs),
     /// Audit the security configuration of a running cluster (read-only)
-    #[cfg(unix)]
     Check(CheckArgs),
     /// Capture a running cluster's topology as a lesson (read-only)
-    #[cfg(unix)]
     Capture(CaptureArgs),
     /// Generate a Compose file, Kubernetes manifests or a script for a lesson's cluster
     Export(ExportArgs),

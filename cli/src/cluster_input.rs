@@ -12,7 +12,7 @@ use hashslot_core::doctor::paste::{BYTES_MAX, Input};
 use hashslot_core::doctor::{Paste, ReadError};
 
 use crate::compose_folder::{self, NamedText, decode};
-#[cfg(unix)]
+#[cfg(adapter)]
 use crate::remote::{ConnectArgs, NodeConnection};
 
 const STDIN: &str = "-";
@@ -25,7 +25,7 @@ pub struct InputArgs {
     /// [default: standard input]
     #[arg(value_name = "FILE | - | HOST:PORT", value_hint = ValueHint::FilePath)]
     inputs: Vec<PathBuf>,
-    #[cfg(unix)]
+    #[cfg(adapter)]
     #[command(flatten)]
     connect: ConnectArgs,
 }
@@ -33,7 +33,7 @@ pub struct InputArgs {
 /// An input that has been opened.
 pub enum ClusterInput {
     Text(Box<Paste>),
-    #[cfg(unix)]
+    #[cfg(adapter)]
     Node(NodeConnection),
 }
 
@@ -51,19 +51,19 @@ impl InputArgs {
         }
     }
 
-    #[cfg(unix)]
+    #[cfg(adapter)]
     fn connect(&self, address: &str) -> Result<ClusterInput, Failure> {
         progress::set("asking the node");
         let node = self.connect.resolve(address).and_then(|remote| remote.open());
         node.map(ClusterInput::Node).map_err(|error| Failure::usage(error.to_string()))
     }
 
-    #[cfg(not(unix))]
+    #[cfg(not(adapter))]
     fn connect(&self, _: &str) -> Result<ClusterInput, Failure> {
-        Err(Failure::usage(
-            "hashslot cannot ask a node on this system: save the output of `redis-cli cluster \
-             nodes`, and name that file",
-        ))
+        let failure = crate::commands::no_adapter::failure("asking a node");
+        Err(Failure::usage(format!(
+            "{failure}. Or save the output of `redis-cli cluster nodes`, and name that file"
+        )))
     }
 }
 

@@ -17,13 +17,13 @@ pub mod serve;
 pub mod shape;
 mod web_assets;
 
-#[cfg(unix)]
+#[cfg(adapter)]
 pub use hashslot_adapter as real;
 pub use hashslot_host::{errln, failure, output, progress, terminal, tls};
 #[doc(hidden)]
 pub use hashslot_host::{parallel, plural, signals};
 
-#[cfg(unix)]
+#[cfg(adapter)]
 #[doc(hidden)]
 #[allow(deprecated)]
 pub use compat::{compare, live};

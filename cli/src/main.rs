@@ -13,11 +13,11 @@ mod event_text;
 mod folded;
 mod line_editor;
 mod prose;
-#[cfg(unix)]
+#[cfg(adapter)]
 mod release;
-#[cfg(unix)]
+#[cfg(adapter)]
 mod remote;
-#[cfg(unix)]
+#[cfg(adapter)]
 mod replay_source;
 mod typed;
 

@@ -28,7 +28,6 @@ Exit codes:
 #[command(after_help = EXAMPLES)]
 pub struct CleanArgs {}
 
-#[cfg(unix)]
 pub fn run(_: &CleanArgs) -> Result<(), Failure> {
     let undone = hashslot::real::undo_interrupted();
     let is_complete = undone.iter().all(Result::is_ok);
@@ -42,11 +41,4 @@ pub fn run(_: &CleanArgs) -> Result<(), Failure> {
         writeln!(out, "there is nothing to remove")?;
     }
     if is_complete { Ok(()) } else { Err(Failure::Shown) }
-}
-
-/// Reports that there is nothing to remove: real nodes are supported on Unix only.
-#[cfg(not(unix))]
-pub fn run(_: &CleanArgs) -> Result<(), Failure> {
-    writeln!(output::stdout(), "there is nothing to remove")?;
-    Ok(())
 }

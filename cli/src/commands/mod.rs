@@ -1,10 +1,11 @@
 //! The subcommands: one file or folder for each.
 
-#[cfg(unix)]
+#[cfg(adapter)]
 pub(crate) mod capture;
-#[cfg(unix)]
+#[cfg(adapter)]
 pub(crate) mod check;
 pub(crate) mod class;
+#[cfg(adapter)]
 pub(crate) mod clean;
 pub(crate) mod completion;
 pub(crate) mod ctl;
@@ -15,8 +16,10 @@ pub(crate) mod events;
 pub(crate) mod explore;
 pub(crate) mod export;
 pub(crate) mod new;
+#[cfg(not(adapter))]
+pub(crate) mod no_adapter;
 pub(crate) mod odds;
-#[cfg(unix)]
+#[cfg(adapter)]
 pub(crate) mod replay;
 pub(crate) mod results;
 pub(crate) mod run;
@@ -27,7 +30,7 @@ pub(crate) mod slot;
 pub(crate) mod sweep;
 pub(crate) mod test;
 pub(crate) mod variant;
-#[cfg(unix)]
+#[cfg(adapter)]
 pub(crate) mod watch;
 
 use hashslot::failure::Failure;
@@ -53,18 +56,25 @@ pub fn run(args: Args) -> Result<(), Failure> {
         Some(Command::Class(class)) => class::run(&class),
         Some(Command::Variant(variant)) => variant::run(&variant),
         Some(Command::Results(results)) => results::run(&results),
-        #[cfg(unix)]
+        #[cfg(adapter)]
         Some(Command::Replay(replay)) => replay::run(&replay),
-        #[cfg(unix)]
+        #[cfg(adapter)]
         Some(Command::Check(check)) => check::run(&check),
-        #[cfg(unix)]
+        #[cfg(adapter)]
         Some(Command::Capture(capture)) => capture::run(&capture),
-        #[cfg(unix)]
+        #[cfg(adapter)]
         Some(Command::Watch(watch)) => watch::run(&watch),
+        #[cfg(adapter)]
+        Some(Command::Clean(clean)) => clean::run(&clean),
+        #[cfg(not(adapter))]
+        Some(Command::Clean(_)) => no_adapter::clean(),
+        #[cfg(not(adapter))]
+        Some(Command::Replay(_) | Command::Check(_) | Command::Capture(_) | Command::Watch(_)) => {
+            Err(no_adapter::failure("this command"))
+        }
         Some(Command::Doctor(doctor)) => doctor::run(&doctor),
         Some(Command::Export(export)) => export::run(&export),
         Some(Command::Shell(shell)) => shell::run(&shell),
-        Some(Command::Clean(clean)) => clean::run(&clean),
         Some(Command::Slot(slot)) => slot::run(&slot),
         Some(Command::Completion(completion)) => completion::run(&completion),
     }

@@ -2,7 +2,7 @@
 //! `tests/released/rust-names.txt` lists them, and the tests check that they compile.
 
 #[deprecated(note = "moved to `real::diff`")]
-#[cfg(unix)]
+#[cfg(adapter)]
 pub mod compare {
     pub use crate::real::diff::{
         Difference, Kind, Outcome, Pace, Paint, Plan, Recording, Report, Rule, SEEDS, Simulated,
@@ -19,7 +19,7 @@ pub mod compare {
 }
 
 #[deprecated(note = "moved to `real`")]
-#[cfg(unix)]
+#[cfg(adapter)]
 pub mod live {
     pub use crate::real::{
         CleanupPolicy as Afterwards, Cluster, Connection, Endpoint, Fault, LiveError as Trouble,

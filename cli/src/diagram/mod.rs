@@ -9,7 +9,7 @@
 //! `simulated` and `real` read the nodes, and `draw` lays them out.
 
 mod draw;
-#[cfg(unix)]
+#[cfg(adapter)]
 pub mod real;
 mod simulated;
 #[cfg(test)]
@@ -75,7 +75,7 @@ enum Process {
     Paused,
     Stopped,
     /// A real node that does not answer, for whatever reason.
-    #[cfg_attr(not(unix), allow(dead_code))]
+    #[cfg_attr(not(adapter), allow(dead_code))]
     Silent,
 }
 

@@ -56,7 +56,7 @@ fn a_write_is_no_change_of_shape() {
     assert!(last.update(after(&FAILOVER[..2]), News::Shape).is_some());
 }
 
-#[cfg(unix)]
+#[cfg(adapter)]
 #[test]
 fn a_real_master_that_has_never_answered_is_drawn_from_the_tables_of_its_peers() {
     use hashslot::real::Topology;

@@ -10,7 +10,7 @@ pub(crate) mod listen;
 mod negotiate;
 mod preview;
 mod ready;
-#[cfg(unix)]
+#[cfg(adapter)]
 #[doc(hidden)]
 pub mod real;
 pub mod resp;

@@ -1,6 +1,6 @@
 //! `hashslot doctor`: diagnoses a cluster from the text that it prints, or from one node's replies.
 
-#[cfg(unix)]
+#[cfg(adapter)]
 mod query;
 mod screen;
 
@@ -60,7 +60,7 @@ pub struct DoctorArgs {
 pub fn run(args: &DoctorArgs) -> Result<(), Failure> {
     let paste = match args.input.open()? {
         ClusterInput::Text(paste) => *paste,
-        #[cfg(unix)]
+        #[cfg(adapter)]
         ClusterInput::Node(mut node) => query::read(&mut node)?,
     };
     progress::set("looking for the cause, and trying repairs on a copy");

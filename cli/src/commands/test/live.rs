@@ -7,7 +7,7 @@ use hashslot_core::lesson::{Finding, Lesson};
 
 /// Starts real nodes on the named target, runs a lesson on them, and returns the deviations from
 /// its expected output.
-#[cfg(unix)]
+#[cfg(adapter)]
 pub fn play_on(
     target: &str,
     image: Option<&str>,
@@ -43,13 +43,13 @@ pub fn play_on(
     Ok(play(Arc::clone(lesson), &mut cluster, |_, _, _| {}))
 }
 
-/// Always fails: real nodes are controlled with Unix signals.
-#[cfg(not(unix))]
+/// Always fails.
+#[cfg(not(adapter))]
 pub fn play_on(
     _: &str,
     _: Option<&str>,
     _: bool,
     _: &Arc<Lesson>,
 ) -> Result<Vec<Finding>, Failure> {
-    Err(Failure::usage("real nodes work on Unix only: use --on simulator"))
+    Err(crate::commands::no_adapter::failure("a test on real nodes"))
 }

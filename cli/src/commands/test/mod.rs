@@ -140,7 +140,7 @@ pub fn run(args: &TestArgs) -> Result<(), Failure> {
         return Err(Failure::usage(message));
     }
     let lessons = find(args)?;
-    #[cfg(unix)]
+    #[cfg(adapter)]
     if args.on == TestTarget::Processes && !args.allow_outside {
         let parsed =
             lessons.iter().flat_map(|found| Lesson::parse_bytes(&found.name, &found.bytes));

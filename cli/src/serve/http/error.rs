@@ -23,7 +23,7 @@ impl ApiError {
         ApiError { status, error: error.into(), help: help.into() }
     }
 
-    #[cfg(unix)]
+    #[cfg(adapter)]
     pub(crate) fn with_help(self, help: &str) -> ApiError {
         ApiError { help: help.to_owned(), ..self }
     }

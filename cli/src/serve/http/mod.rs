@@ -28,7 +28,7 @@ use tokio::sync::Semaphore;
 
 pub use guard::Guard;
 pub(crate) use guard::constant_time_eq;
-#[cfg(unix)]
+#[cfg(adapter)]
 pub(super) use {error::ApiError, guard::add_security_headers};
 
 use super::resp::control::Control;
