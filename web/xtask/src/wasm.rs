@@ -148,6 +148,9 @@ fn for_wasm(command: &mut Command) -> &mut Command {
     let flags = [
         format!("--remap-path-prefix={}=", registry.display()),
         "-Clink-arg=--keep-section=target_features".to_owned(),
+        // The default since Rust 1.97. The functions are sorted by their names, so an older
+        // compiler must give the same ones.
+        "-Csymbol-mangling-version=v0".to_owned(),
     ];
     command
         .current_dir(root())

@@ -4,6 +4,7 @@
 //! serves the front page before it needs them.
 
 mod order;
+mod symbol;
 
 use std::path::Path;
 use std::{env, fs};

@@ -17,6 +17,8 @@ use wasmparser::{
     Operator, Parser, Payload, TypeRef,
 };
 
+use crate::symbol;
+
 /// A function with this many calls goes to the front, where its index takes fewer bytes.
 const MANY_CALLS: usize = 100;
 /// A function with fewer instructions resembles other short ones more than its namesakes.
@@ -102,7 +104,7 @@ fn merge_copies(functions: &mut Vec<Function>, mut originals: Vec<u32>) -> Vec<u
 struct Function<'a> {
     index: u32,
     type_index: u32,
-    /// Its path without the hash, which all instances of a generic function share.
+    /// Its demangled symbol.
     name: &'a str,
     /// The first byte of each instruction, by which similar instances come together.
     opcodes: Vec<u8>,
@@ -156,8 +158,7 @@ impl<'a> Contents<'a> {
             for naming in namings {
                 let naming = naming?;
                 let Some(own) = naming.index.checked_sub(self.imported) else { continue };
-                let path = naming.name.rsplit_once("::h").map_or(naming.name, |(path, _)| path);
-                self.functions[own as usize].name = path;
+                self.functions[own as usize].name = naming.name;
             }
         }
         Ok(())
@@ -165,10 +166,9 @@ impl<'a> Contents<'a> {
 }
 
 impl<'a> Function<'a> {
-    /// The part of the name that similar functions share. A trait's method omits its type.
-    fn family(&self) -> &'a str {
-        let method = self.name.rsplit_once(" as ").map_or(self.name, |(_, method)| method);
-        if self.opcodes.len() < SHORT { "" } else { method }
+    /// The part of the name that similar functions share.
+    fn family(&self) -> String {
+        if self.opcodes.len() < SHORT { String::new() } else { symbol::family(self.name) }
     }
 
     /// The callee, if the body has no locals, and only passes its parameters on in order.
