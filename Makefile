@@ -9,14 +9,17 @@ PARTS ?=
 # For `make clients`: further clients, such as CLIENTS='"Jedis 6=java -cp jedis.jar:. Steady"'.
 CLIENTS ?=
 
-.PHONY: help run watch build install test conformance app site translations pictures package bench clients soak fuzz fmt lint
+# The folder into which cargo installs programs.
+BIN = $(or $(CARGO_INSTALL_ROOT),$(CARGO_HOME),$(HOME)/.cargo)/bin
+
+.PHONY: help run watch build quick-install install test conformance app site translations pictures package bench clients soak fuzz fmt lint
 
 help: ## List these targets
-	@grep -E '^[a-z]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 14
+	@grep -E '^[a-z-]+:.*##' Makefile | sed -E 's/:[^#]*## /\t/' | expand -t 15
 
 run: ## Open the lab in the browser, and build it meanwhile
 	@.ci/setup build
-	@[ -e target/site/index.html ] || echo "The front page opens in about a minute, and shows the progress of the rest."
+	@[ -e target/quick-site/index.html ] || echo "The front page opens in about a minute, and shows the progress of the rest."
 	cargo run --package xtask -- run $(ARGS)
 
 watch: ## The same, and update the page whenever a lesson, a style sheet or its code changes
@@ -25,6 +28,15 @@ watch: ## The same, and update the page whenever a lesson, a style sheet or its 
 
 build: app ## Build the page and the program, without starting it
 	cargo build --bin hashslot
+
+# It reuses what `make run` and `make test` have compiled. `cargo install` would not, because it
+# selects other features of the libraries.
+quick-install: ## Install a less optimised program, with the page of `make run`, in a few minutes
+	@.ci/setup build
+	cargo xtask site --quick
+	HASHSLOT_SITE="$(CURDIR)/target/quick-site" cargo build --bin hashslot
+	mkdir -p "$(BIN)"
+	install "$${CARGO_TARGET_DIR:-target}/debug/hashslot" "$(BIN)"
 
 install: app ## Install the optimised program, with its page, into cargo's bin folder
 	cargo install --locked --force --path cli
@@ -35,7 +47,7 @@ test: ## Run the tests of the core, which need only Rust; PARTS selects areas
 conformance: ## Check against real clusters in real time, and try the packages; needs an idle machine
 	.ci/conformance $(PARTS)
 
-# The web app alone, which the program embeds.
+# The small web app, which the program embeds.
 app:
 	.ci/setup build
 	cargo xtask site

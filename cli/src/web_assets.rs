@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, LazyLock};
 
-use hashslot_manifest::Manifest;
+use hashslot_manifest::{Manifest, QUICK_MARK};
 use hashslot_translation::{Domain, Language, Translation};
 
 /// One file of the web app, plain and compressed.
@@ -22,6 +22,15 @@ pub static FILES: &[File] = &include!(concat!(env!("OUT_DIR"), "/site.rs"));
 /// The error message for a binary without the web app.
 pub const NO_PAGE: &str =
     "this binary has no page: `make run` builds and opens the lab, and `make build` embeds it here";
+
+/// The message for a binary whose web app [`is_quick`].
+pub const QUICK_PAGE: &str = "this binary has the page of `make run`, which is too large to send \
+    over a network: `make install` builds the program with a small one";
+
+/// Whether the web app was built without regard to its size.
+pub fn is_quick() -> bool {
+    find(QUICK_MARK).is_some()
+}
 
 /// Looks up the file for a URL path; `/` maps to `index.html`.
 pub fn find(path: &str) -> Option<&'static File> {

@@ -112,6 +112,8 @@ pub fn run(args: &ClassArgs) -> Result<(), Failure> {
     let list = args.students.as_deref().map(class_list::read_distinct).transpose()?;
     if web_assets::FILES.is_empty() {
         errln!("warning: {}", web_assets::NO_PAGE);
+    } else if web_assets::is_quick() {
+        errln!("warning: {}", web_assets::QUICK_PAGE);
     }
     let path = args.out.clone().unwrap_or_else(|| format!("class-{}", syllabus.name).into());
     let (mut folder, records) = ClassFolder::open(&path)?;

@@ -116,6 +116,9 @@ pub fn run(args: &SiteArgs) -> Result<(), Failure> {
     if web_assets::FILES.is_empty() {
         return Err(Failure::new(web_assets::NO_PAGE));
     }
+    if web_assets::is_quick() {
+        return Err(Failure::new(web_assets::QUICK_PAGE));
+    }
     args.out.as_deref().map_or(Ok(()), directory::check)?;
     let (course, files) = assemble(args)?;
     let lessons = counted(course.entries.len(), "lesson", "lessons");

@@ -1,6 +1,8 @@
 //! The web app's wasm module reproduces the native digest of every golden script.
 
-use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, site_url};
+use std::path::Path;
+
+use hashslot_tests::browser::{Browser, FileServer, Page, Screen, Theme, site, url_in};
 use hashslot_tests::scripts::runs;
 use serde_json::{Value, json};
 
@@ -12,25 +14,29 @@ const LOAD: &str = "
 
 /// Replays a saved run in the page. Returns `same` if it ends with its digest, or else the error.
 pub async fn replay(page: &Page, saved: &str) -> Value {
-    let (bindings, saved) = (site_url("hashslot.js"), json!(saved));
+    replay_on(&site(), page, saved).await
+}
+
+async fn replay_on(site: &Path, page: &Page, saved: &str) -> Value {
+    let (bindings, saved) = (url_in(site, "hashslot.js"), json!(saved));
     page.evaluate(&format!("const bindings = './{bindings}', saved = {saved}; {LOAD}")).await
 }
 
 #[tokio::test]
 async fn the_page_plays_the_same_runs_as_the_program() {
-    compare_digests(8).await;
+    compare_digests(&site(), 8).await;
 }
 
 #[tokio::test]
 #[ignore = "make conformance runs it"]
 async fn slow_every_script_has_the_native_digest() {
-    compare_digests(1).await;
+    compare_digests(&site(), 1).await;
 }
 
 /// Replays every `stride`th script of each folder, and the recorded runs.
-async fn compare_digests(stride: usize) {
+pub async fn compare_digests(site: &Path, stride: usize) {
     let Some(browser) = Browser::pooled().await else { return };
-    let server = FileServer::start().await;
+    let server = FileServer::start_in(site).await;
     let page =
         browser.open(&server.lesson("first-five-minutes"), Screen::DESKTOP, Theme::Light).await;
     page.find("#engine[data-ready=true]").await;
@@ -39,9 +45,9 @@ async fn compare_digests(stride: usize) {
     let folders = runs.chunk_by(|a, b| a.name.split('/').next() == b.name.split('/').next());
     for run in folders.flat_map(|folder| folder.iter().step_by(stride)) {
         saved = hashslot_digest::session(&run.name, &run.source).unwrap().save().unwrap();
-        assert_eq!(replay(&page, &saved).await, "same", "{}", run.name);
+        assert_eq!(replay_on(site, &page, &saved).await, "same", "{}", run.name);
     }
     let (steps, _) = saved.rsplit_once('=').unwrap();
-    assert_ne!(replay(&page, &format!("{steps}=0000000000000000\n")).await, "same");
+    assert_ne!(replay_on(site, &page, &format!("{steps}=0000000000000000\n")).await, "same");
     page.assert_clean().await;
 }

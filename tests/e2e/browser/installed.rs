@@ -13,6 +13,11 @@ async fn the_first_lesson_and_diagnose_work_on_an_installed_program() {
     let installed = std::env::var("HASHSLOT_URL").ok();
     let server = installed.is_none().then(CliServer::start);
     let url = installed.or(server.as_ref().map(|server| server.url.clone())).unwrap_or_default();
+    play_and_diagnose(&browser, &url).await;
+}
+
+/// Uses both large modules of the web app at `url`.
+pub async fn play_and_diagnose(browser: &Browser, url: &str) {
     let page = browser
         .open(&format!("{url}#lesson={LESSON}"), InputDevice::Mouse.screen(), Theme::Light)
         .await;

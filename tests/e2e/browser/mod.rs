@@ -39,6 +39,7 @@ mod progress;
 mod pseudo;
 mod publish;
 mod questions;
+mod quick_page;
 mod reading;
 mod real;
 mod released;

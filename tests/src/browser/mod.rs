@@ -52,7 +52,7 @@ mod wait;
 #[cfg(unix)]
 mod webkit;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use hashslot_core_tests::files::{entries, name_of};
 use hashslot_manifest::Manifest;
@@ -81,9 +81,19 @@ pub fn site() -> PathBuf {
     root().join("target/site")
 }
 
+/// The folder of the web app of `make run`.
+pub fn quick_site() -> PathBuf {
+    root().join("target/quick-site")
+}
+
 /// The URL of a file of the web app, which may have a hash, by its name in the sources.
 pub fn site_url(name: &str) -> String {
-    let path = entries(site()).into_iter().find(|path| Manifest::is_file_name(&name_of(path)));
+    url_in(&site(), name)
+}
+
+/// [`site_url`], for the web app in `folder`.
+pub fn url_in(folder: &Path, name: &str) -> String {
+    let path = entries(folder).into_iter().find(|path| Manifest::is_file_name(&name_of(path)));
     let json = std::fs::read(path.expect("the page is built")).expect("the file can be read");
     Manifest::from_json(&json).expect("it is a manifest").url(name).to_owned()
 }

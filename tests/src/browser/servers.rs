@@ -1,6 +1,7 @@
 //! The two ways to serve the web app: from the CLI, and from a static file server.
 
 use std::io::{BufRead, BufReader};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use axum::Router;
@@ -69,29 +70,34 @@ impl FileServer {
     const PATH: &str = "/some/sub/path";
 
     pub async fn start() -> FileServer {
-        Self::listen(Router::new()).await
+        Self::start_in(&site()).await
+    }
+
+    /// Starts the server with the web app in `folder`.
+    pub async fn start_in(folder: &Path) -> FileServer {
+        Self::listen(folder, Router::new()).await
     }
 
     /// Starts the server with the script `name` replaced or added.
     pub async fn start_with(name: &str, script: &'static str) -> FileServer {
         let answer = move || async move { ([(CONTENT_TYPE, "text/javascript")], script) };
         let path = format!("{}/{}", Self::PATH, site_url(name));
-        Self::listen(Router::new().route(&path, get(answer))).await
+        Self::listen(&site(), Router::new().route(&path, get(answer))).await
     }
 
     /// Starts the server so that requests for the file `name` never complete.
     pub async fn start_hanging_on(name: &str) -> FileServer {
         let path = format!("{}/{}", Self::PATH, site_url(name));
-        Self::listen(Router::new().route(&path, get(std::future::pending::<()>))).await
+        Self::listen(&site(), Router::new().route(&path, get(std::future::pending::<()>))).await
     }
 
-    /// Serves the site; `routes` take precedence.
-    async fn listen(routes: Router) -> FileServer {
+    /// Serves a site; `routes` take precedence.
+    async fn listen(folder: &Path, routes: Router) -> FileServer {
         let listener = tokio::net::TcpListener::bind(("127.0.0.1", 0))
             .await
             .expect("loopback has a free port");
         let port = listener.local_addr().expect("it listens").port();
-        let files = routes.nest_service(Self::PATH, ServeDir::new(site()));
+        let files = routes.nest_service(Self::PATH, ServeDir::new(folder));
         tokio::spawn(async move { axum::serve(listener, files).await });
         FileServer { url: format!("http://127.0.0.1:{port}{}/", Self::PATH) }
     }

@@ -28,6 +28,7 @@ const USAGE: &str = "\
 usage: cargo xtask TASK
 
   site               build the page into target/site
+  site --quick       build the larger page of `run` into target/quick-site
   site --wasm-pack   the same with wasm-pack, as for the packages; fails if the result differs
   pages              add the static pages to target/site
   run [OPTIONS]      serve the page while it is built; the options are those of `hashslot serve`
@@ -47,14 +48,15 @@ fn main() -> ExitCode {
 
 fn run(args: &[&str]) -> Result<()> {
     match args {
-        ["site"] => write_site(&wasm::build_all(Profile::Shipped)?),
+        ["site"] => build_site(Profile::Shipped),
+        ["site", "--quick"] => build_site(Profile::Quick),
         ["site", "--wasm-pack"] => {
             let tested = wasm::build_all(Profile::Shipped)?;
             let is_same = wasm::build_with_wasm_pack()? == tested[wasm::LAB.name];
             ensure!(is_same, "wasm-pack built another page than the tested one");
-            write_site(&tested)
+            write_site(&tested, Profile::Shipped)
         }
-        ["pages"] => pages::build(&drop),
+        ["pages"] => pages::build(&Profile::Shipped.site_dir(), &drop),
         ["run", args @ ..] => match Options::parse(args) {
             Some(options) => run::run(&options),
             None => serve_with_cli(args),
@@ -71,26 +73,31 @@ fn run(args: &[&str]) -> Result<()> {
     }
 }
 
-fn write_site(modules: &Modules) -> Result<()> {
-    Site::assemble(&Sources::read(Lessons::read()?)?, modules)?.write(&site_dir())
+fn build_site(profile: Profile) -> Result<()> {
+    write_site(&wasm::build_all(profile)?, profile)
+}
+
+fn write_site(modules: &Modules, profile: Profile) -> Result<()> {
+    let mut site = Site::assemble(&Sources::read(Lessons::read()?)?, modules)?;
+    if profile == Profile::Quick {
+        site.mark_as_quick();
+    }
+    site.write(&profile.site_dir())
 }
 
 /// Builds the CLI and runs `hashslot serve`. On Unix it replaces this process, so that it gets the
 /// signals.
 fn serve_with_cli(args: &[&str]) -> Result<()> {
     eprintln!("These options need the program, which takes a few minutes to build the first time.");
-    write_site(&wasm::build_all(Profile::Shipped)?)?;
+    build_site(Profile::Quick)?;
 
     let mut command = cargo();
     command.args(["run", "--bin", "hashslot", "--", "serve"]).args(args);
+    command.env("HASHSLOT_SITE", Profile::Quick.site_dir());
     #[cfg(unix)]
     return Err(std::os::unix::process::CommandExt::exec(&mut command).into());
     #[cfg(not(unix))]
     execute(&mut command)
-}
-
-fn site_dir() -> PathBuf {
-    target_dir().join("site")
 }
 
 fn target_dir() -> PathBuf {

@@ -1,4 +1,4 @@
-//! The static pages of `target/site`. They come from runs of the native simulator, so they are
+//! The static pages of a site. They come from runs of the native simulator, so they are
 //! written last.
 
 use std::path::Path;
@@ -10,22 +10,22 @@ use hashslot_manifest::{Manifest, has_hash};
 
 use crate::compile::{self, OnProgress};
 use crate::site::{entries, manifest_in, read};
-use crate::{cargo, execute, site_dir, target_dir};
+use crate::{cargo, execute, target_dir};
 
 /// The folder of the static pages within a site.
 pub const FOLDER: &str = "read";
 
-/// Builds the core natively, and adds the static pages to the site.
-pub fn build(on_progress: OnProgress) -> Result<()> {
+/// Builds the core natively, and adds the static pages to a site.
+pub fn build(site: &Path, on_progress: OnProgress) -> Result<()> {
     // Selecting the package would change features, and `make test` would compile the core again.
     let mut command = cargo();
     command.args(["build", "--bin", "write-pages"]).env("CARGO_TARGET_DIR", target_dir());
     compile::run(&mut command, &["hashslot-pages"], on_progress)?;
 
-    let manifest = manifest_in(&site_dir())?.context("the lab is not built: run `make site`")?;
+    let manifest = manifest_in(site)?.context("the lab is not built: run `make site`")?;
     let program = target_dir().join(format!("debug/write-pages{}", env::consts::EXE_SUFFIX));
-    let (published, folder) = (target_dir().join("pages"), site_dir().join(FOLDER));
-    execute(Command::new(program).arg(site_dir().join(manifest.file_name())).arg(&published))?;
+    let (published, folder) = (target_dir().join("pages"), site.join(FOLDER));
+    execute(Command::new(program).arg(site.join(manifest.file_name())).arg(&published))?;
 
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
@@ -34,9 +34,9 @@ pub fn build(on_progress: OnProgress) -> Result<()> {
     Ok(fs::remove_dir_all(published)?)
 }
 
-/// Whether the site has static pages, which may be those of an earlier build.
-pub fn exist() -> bool {
-    site_dir().join(FOLDER).join("search.json").exists()
+/// Whether a site has static pages, which may be those of an earlier build.
+pub fn exist(site: &Path) -> bool {
+    site.join(FOLDER).join("search.json").exists()
 }
 
 /// Points the static pages in `folder` at the files of a new build, so that they work until they

@@ -23,8 +23,9 @@ use crate::lessons::Lessons;
 use crate::server::{self, Options};
 use crate::site::{Site, Sources};
 use crate::wasm::{self, Modules, Profile};
-use crate::{pages, site_dir, target_dir, write_site};
+use crate::{pages, target_dir, write_site};
 
+const PROFILE: Profile = Profile::Quick;
 /// The time for which the browser waits, so that a site that is up to date opens as it is.
 const HEAD_START: Duration = Duration::from_secs(2);
 /// The time that open pages get to fetch a failure before the server ends.
@@ -118,18 +119,18 @@ fn announce_soon(shared: Shared, url: String, options: Options) {
 fn build(shared: &Shared, sources: &Sources, url: &str) -> Result<()> {
     let on_progress = |progress| shared.status().progress = progress;
 
-    let mut modules = wasm::build(&[wasm::LAB], Profile::Shipped, &on_progress)?;
+    let mut modules = wasm::build(&[wasm::LAB], PROFILE, &on_progress)?;
     shared.publish(sources, &modules)?;
     eprintln!("The levels, the lessons and the sandbox are ready.");
 
     shared.begin(Step::Tools);
-    modules.extend(wasm::build(&wasm::ON_DEMAND, Profile::Shipped, &on_progress)?);
+    modules.extend(wasm::build(&wasm::ON_DEMAND, PROFILE, &on_progress)?);
     shared.publish(sources, &modules)?;
-    write_site(&modules)?;
+    write_site(&modules, PROFILE)?;
     eprintln!("Diagnose, Experiments and the editor are ready.");
 
     shared.begin(Step::Pages);
-    pages::build(&on_progress)?;
+    pages::build(&PROFILE.site_dir(), &on_progress)?;
     shared.begin(Step::Done);
     eprintln!("The answers and the search are ready, and so is all of {url}");
     Ok(())
@@ -148,7 +149,7 @@ async fn status(State(shared): State<Shared>) -> String {
 async fn file(State(shared): State<Shared>, request: Request) -> Response {
     // The static pages of an earlier run will do until they are written again.
     let step = shared.status().step;
-    let is_whole = step >= Step::Pages && pages::exist();
+    let is_whole = step >= Step::Pages && pages::exist(&PROFILE.site_dir());
     let is_static_page = request.uri().path().starts_with(&format!("/{}/", pages::FOLDER));
     if is_static_page && !is_whole {
         let page = fs::read_to_string(preliminary_dir().join(WAITING_PAGE)).unwrap_or_default();
@@ -156,7 +157,7 @@ async fn file(State(shared): State<Shared>, request: Request) -> Response {
     }
 
     // A page of the preliminary site still finds its own scripts afterwards.
-    let first = if is_whole { site_dir() } else { preliminary_dir() };
+    let first = if is_whole { PROFILE.site_dir() } else { preliminary_dir() };
     let mut files = ServeDir::new(first).fallback(ServeDir::new(preliminary_dir()));
     match files.try_call(request).await {
         Ok(response) => response.into_response(),

@@ -9,7 +9,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
-use hashslot_manifest::{Manifest, Offline, UNBUILT, content_hash};
+use hashslot_manifest::{Manifest, Offline, QUICK_MARK, UNBUILT, content_hash};
 
 use crate::lessons::Lessons;
 use crate::translations::Translations;
@@ -79,6 +79,11 @@ impl Site {
         // Without it, GitHub Pages would turn the lessons into HTML.
         site.files.insert(".nojekyll".into(), Vec::new());
         Ok(site)
+    }
+
+    /// Tells a program that embeds this site not to publish it.
+    pub fn mark_as_quick(&mut self) {
+        self.files.insert(QUICK_MARK.into(), Vec::new());
     }
 
     fn add_lessons(&mut self, lessons: &Lessons) -> Result<()> {

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{env, fs, thread};
+use std::{env, fs};
 
 use anyhow::{Context, Result};
 use hashslot_manifest::content_hash;
@@ -30,18 +30,38 @@ pub const ON_DEMAND: [Source; 2] = [
     Source { package: "hashslot-web-search", name: "search_engine" },
 ];
 
-/// A cargo profile for the module.
+/// The way in which the modules are compiled. The source and the features are always the same.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Profile {
-    /// The page of `make run`, the tests and the packages.
+    /// The page of `make run`: quick to build, and large, which does not matter on loopback.
+    Quick,
+    /// The page of sites, packages and most tests: small, and slow to build.
     Shipped,
-    /// The page of `make watch`: larger, and quicker to rebuild.
+    /// The page of `make watch`: quick to rebuild.
     Incremental,
 }
 
 impl Profile {
-    fn name(self) -> &'static str {
+    /// The folder that holds the site of this profile.
+    pub fn site_dir(self) -> PathBuf {
+        target_dir().join(match self {
+            Profile::Quick => "quick-site",
+            Profile::Shipped => "site",
+            Profile::Incremental => "watch-site",
+        })
+    }
+
+    fn cargo_args(self) -> [&'static str; 2] {
         match self {
+            Profile::Quick => ["--config", "web/xtask/quick.toml"],
+            Profile::Shipped | Profile::Incremental => ["--profile", self.folder()],
+        }
+    }
+
+    /// The name of the folder in which cargo leaves the modules.
+    fn folder(self) -> &'static str {
+        match self {
+            Profile::Quick => "debug",
             Profile::Shipped => "web",
             Profile::Incremental => "watch",
         }
@@ -79,20 +99,21 @@ pub fn build_all(profile: Profile) -> Result<Modules> {
 pub fn build(sources: &[Source], profile: Profile, on_progress: OnProgress) -> Result<Modules> {
     let packages = Vec::from_iter(sources.iter().map(|source| source.package));
     let mut command = cargo();
-    command.args(["build", "--locked", "--lib", "--target", TARGET, "--profile", profile.name()]);
+    command.args(["build", "--locked", "--lib", "--target", TARGET]).args(profile.cargo_args());
     command.args(packages.iter().map(|package| format!("--package={package}")));
 
-    // The crates of the core form a chain, which leaves cores free for the binder.
-    let binder = thread::spawn(build_binder);
-    let compiled = compile::run(for_wasm(&mut command), &packages, on_progress);
-    binder.join().expect("running cargo does not panic").and(compiled)?;
+    compile::run(for_wasm(&mut command), &packages, on_progress)?;
+    build_binder()?;
 
     sources.iter().map(|source| Ok((source.name, bind(source, profile)?))).collect()
 }
 
 fn build_binder() -> Result<()> {
-    let args = ["build", "--quiet", "--locked", "--package=xtask-bind"];
-    execute(cargo().current_dir(root()).args(args).env("CARGO_TARGET_DIR", target_dir()))
+    // With this package selected too, the libraries that both use need no second build.
+    let packages = ["--package=xtask", "--package=xtask-bind"];
+    let mut command = cargo();
+    command.args(["build", "--quiet", "--locked", "--bin=xtask-bind"]).args(packages);
+    execute(command.current_dir(root()).env("CARGO_TARGET_DIR", target_dir()))
 }
 
 fn binder() -> PathBuf {
@@ -102,8 +123,8 @@ fn binder() -> PathBuf {
 /// Runs the binder on a compiled module, unless neither has changed.
 fn bind(source: &Source, profile: Profile) -> Result<Module> {
     let file = format!("{}.wasm", source.package.replace('-', "_"));
-    let compiled = target_dir().join(TARGET).join(profile.name()).join(file);
-    let out = target_dir().join("wasm-bindgen").join(profile.name()).join(source.name);
+    let compiled = target_dir().join(TARGET).join(profile.folder()).join(file);
+    let out = target_dir().join("wasm-bindgen").join(profile.folder()).join(source.name);
 
     // The stamp is written last, so an interrupted run is repeated.
     let stamp = content_hash(&fs::read(&compiled)?) + &content_hash(&fs::read(binder())?);
@@ -129,7 +150,7 @@ pub fn build_with_wasm_pack() -> Result<Module> {
     let mut command = Command::new(tools.join("wasm-pack"));
     command
         .args(["--log-level", "error", "build", "web", "--target", "web"])
-        .args(["--profile", Profile::Shipped.name()])
+        .args(Profile::Shipped.cargo_args())
         .args(["--no-opt", "--mode", "no-install", "--no-typescript", "--no-pack"])
         .args(["--out-name", LAB.name, "--out-dir"])
         .arg(&out)
@@ -145,13 +166,18 @@ fn for_wasm(command: &mut Command) -> &mut Command {
     let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
     let cargo_home = cargo_home.or_else(|| Some(env::home_dir()?.join(".cargo")));
     let registry = cargo_home.unwrap_or_default().join("registry").join("src");
-    let flags = [
+    let mut flags = vec![
         format!("--remap-path-prefix={}=", registry.display()),
         "-Clink-arg=--keep-section=target_features".to_owned(),
         // The default since Rust 1.97. The functions are sorted by their names, so an older
         // compiler must give the same ones.
         "-Csymbol-mangling-version=v0".to_owned(),
     ];
+    // A module holds hundreds of paths, and the name of the crate is enough.
+    for group in ["simulator", "teaching", "tools"] {
+        flags.push(format!("--remap-path-prefix=core/{group}/="));
+    }
+
     command
         .current_dir(root())
         .env("CARGO_ENCODED_RUSTFLAGS", flags.join("\x1f"))

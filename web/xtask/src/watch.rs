@@ -14,10 +14,10 @@ use axum::routing::get;
 use tower_http::services::ServeDir;
 
 use crate::lessons::Lessons;
+use crate::root;
 use crate::server::{self, Options};
 use crate::site::{Site, Sources};
 use crate::wasm::{self, Profile};
-use crate::{root, site_dir, target_dir};
 
 const SOURCES: [&str; 5] = ["core", "web", "docs/lessons", "docs/translations", "Cargo.toml"];
 const POLL_INTERVAL: Duration = Duration::from_millis(300);
@@ -47,7 +47,8 @@ pub fn run(options: &Options) -> Result<()> {
     let id = async move || served.lock().unwrap_or_else(PoisonError::into_inner).clone();
 
     // The static pages, and the files that they load, are those of the last `make run`.
-    let files = ServeDir::new(folder()).fallback(ServeDir::new(site_dir()));
+    let last_run = ServeDir::new(Profile::Quick.site_dir());
+    let files = ServeDir::new(Profile::Incremental.site_dir()).fallback(last_run);
     let listener = server::listen(options)?;
     server::announce(&server::url_of(&listener)?, options);
     server::serve(listener, Router::new().route("/build", get(id)).fallback_service(files))
@@ -60,13 +61,9 @@ fn build() -> Result<String> {
     let mut sources = Sources::read(Lessons::read()?.without_released())?;
     sources.add_script("reload.js", include_str!("reload.js"));
     let site = Site::assemble(&sources, &modules)?;
-    site.write(&folder())?;
+    site.write(&Profile::Incremental.site_dir())?;
     eprintln!("Built the page in {:.1} s", begun.elapsed().as_secs_f64());
     Ok(site.manifest.build())
-}
-
-fn folder() -> PathBuf {
-    target_dir().join("watch-site")
 }
 
 fn snapshot() -> Snapshot {

@@ -14,6 +14,8 @@ use serde::{Deserialize, Serialize};
 
 /// The build ID of an empty manifest. The site task replaces it in the committed pages.
 pub const UNBUILT: &str = "BUILD_OF_THE_SITE";
+/// An empty file that marks the site of `make run`, whose modules are too large to publish.
+pub const QUICK_MARK: &str = ".quick";
 const HASH_DIGITS: usize = 16;
 
 /// The files of one build, by the names that they have in the sources.
