@@ -102,7 +102,17 @@ fn defines(source: &str, item: &str) -> bool {
 }
 
 fn manual() -> Vec<PathBuf> {
-    let folders = ["", "docs", "docs/guides", "docs/lessons", "tests", "tests/released"];
+    let folders = [
+        "",
+        "core/simulator",
+        "core/teaching",
+        "core/tools",
+        "docs",
+        "docs/guides",
+        "docs/lessons",
+        "tests",
+        "tests/released",
+    ];
     let is_listed =
         |path: &PathBuf| folders.iter().any(|it| path.parent() == Some(&root().join(it)));
     let paths = hashslot_core_tests::tracked::files().into_iter().filter(is_listed);

@@ -34,6 +34,7 @@ mod translations;
 mod watch;
 mod web_floors;
 mod why;
+mod workspace;
 
 use proptest::test_runner::{Config, RngSeed};
 
