@@ -89,16 +89,33 @@ impl Format {
 
     /// Whether a line of such output reports an error or a warning.
     pub fn is_error(self, line: &str) -> bool {
-        const OF_ANY: [&str; 4] = ["(error)", "(refused)", "(bug)", "Could not connect"];
+        const OF_ANY: [&str; 7] = [
+            "(error)",
+            "(refused)",
+            "(bug)",
+            "Could not connect",
+            "Error: ",
+            "SCAN error: ",
+            "TYPE returned an error",
+        ];
         const OF_MANAGER: [&str; 4] = ["[ERR]", "[WARNING]", "*** ", "clusterManagerMoveSlot"];
 
         let begins_with = |leads: &[&str], line: &str| leads.iter().any(|it| line.starts_with(it));
         match self {
             Format::Raw => false,
             Format::ClusterManager if begins_with(&OF_MANAGER, line) => true,
+            Format::ClusterManager if is_relayed_error(line) => true,
             _ => begins_with(&OF_ANY, without_numbering(line)),
         }
     }
+}
+
+/// Whether `redis-cli --cluster` passes on a node's error in this line. It names the node in one
+/// line, and prints the bare reply in the next, which begins with a code such as `ERR` or `IOERR`.
+fn is_relayed_error(line: &str) -> bool {
+    let Some((first, _)) = line.split_once(' ') else { return false };
+    let is_code = first.len() >= "ERR".len() && first.bytes().all(|byte| byte.is_ascii_uppercase());
+    is_code || line.ends_with(" replied with error:")
 }
 
 /// Strips the numbers of nested array elements, as in `1) 2) "a"`.

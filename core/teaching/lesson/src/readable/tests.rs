@@ -45,14 +45,48 @@ fn a_reply_stays_whole_if_its_author_names_no_line_of_it() {
     }
 }
 
+/// One line of each form in which the simulator prints an error.
 #[test]
 fn an_error_is_never_folded() {
-    let mut lines = vec!["1) OK".to_owned(); 9];
-    lines[4] = "5) (error) WRONGTYPE".to_owned();
-    assert_eq!(
-        shown(&(Format::Plain, lines), "1) OK\n..."),
-        ["1) OK", "[3 more lines]", "5) (error) WRONGTYPE", "[4 more lines]"]
-    );
+    let of_any = [
+        "(error) MOVED 12182 127.0.0.1:7002",
+        "5) (error) WRONGTYPE",
+        "   2) 1) (error) ERR syntax error",
+        "(refused) there is no node 7009",
+        "(bug) two masters have one epoch",
+        "Could not connect to Redis at 127.0.0.1:7001: Connection refused",
+        "Error: Server closed the connection",
+        "SCAN error: NOAUTH Authentication required.",
+        "TYPE returned an error: MOVED 12182 127.0.0.1:7002",
+    ];
+    let of_manager = [
+        "[ERR] Not all 16384 slots are covered by nodes.",
+        "[WARNING] The following slots are open: 5.",
+        "*** Please fix your cluster problems before resharding",
+        "clusterManagerMoveSlot failed: IOERR error or timeout reading to target instance",
+        "Node 127.0.0.1:7000 replied with error:",
+        "BUSYKEY Target key name already exists.",
+        "ERR setting node-timeout for 127.0.0.1:7000: NOPERM",
+    ];
+    let formats = [Format::Plain, Format::NodeTable, Format::NodeIds, Format::ClusterManager];
+    let mut cases = Vec::from_iter(of_manager.map(|error| (Format::ClusterManager, error)));
+    for format in formats {
+        cases.extend(of_any.map(|error| (format, error)));
+    }
+
+    // A line is folded because the author leaves it out, or because the reply is very long.
+    for (format, error) in cases {
+        for (length, expected) in [(9, "first\n..."), (401, "")] {
+            let mut lines = vec!["other".to_owned(); length];
+            lines[0] = "first".to_owned();
+            lines[length / 2] = error.to_owned();
+
+            let parts = shown(&(format, lines), expected);
+            let at = parts.iter().position(|part| part == error).expect(error);
+            assert!(parts[at - 1].ends_with(" more lines]"), "{parts:?}");
+            assert!(parts[at + 1].ends_with(" more lines]"), "{parts:?}");
+        }
+    }
 }
 
 #[test]
