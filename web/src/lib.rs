@@ -16,8 +16,11 @@
 //!
 //! Imports point down this list. `figures` stands beside `app`.
 //!
-//! The UI contains no Redis logic: it sends the user's requests and renders the responses. The
-//! Content-Security-Policy forbids inline styles, so components use classes and SVG attributes.
+//! The UI simulates nothing: it sends requests and renders the responses. Some controls build the
+//! step that they send, such as `$ kill 7001`.
+//!
+//! The Content-Security-Policy forbids the attribute `style`. Components use classes and SVG
+//! attributes, or set the property with `~style`.
 
 mod app;
 mod browser;

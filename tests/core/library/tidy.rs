@@ -207,7 +207,7 @@ fn files_and_lines_are_short() {
 #[test]
 fn every_file_opens_with_a_module_comment() {
     nothing(|file| {
-        let is_open = !file.is_rust() || !file.is_in("core/") || file.text.starts_with("//! ");
+        let is_open = !file.is_rust() || file.text.starts_with("//! ");
         (!is_open).then(|| format!("{}: begin with `//!`", file.path)).into_iter().collect()
     });
 }

@@ -1,3 +1,5 @@
+//! Tests of the advice on changes that could not be undone.
+
 use std::{env, fs, process};
 
 use serde_json::json;
