@@ -7,6 +7,10 @@ use std::{env, fs, io};
 const LIST: &str = "released/rust-names.txt";
 
 fn main() -> io::Result<()> {
+    // For `src/binary.rs`.
+    let profile = env::var("PROFILE").expect("cargo sets PROFILE for build scripts");
+    println!("cargo::rustc-env=HASHSLOT_PROFILE={profile}");
+
     println!("cargo::rerun-if-changed={LIST}");
     let list = fs::read_to_string(LIST)?;
     let mut lines = list.lines().filter(|line| !line.starts_with('#')).peekable();

@@ -1,9 +1,11 @@
 //! The `hashslot` binary, for tests that run it.
 
 use std::env;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::PathBuf;
+use std::process::{Command, Stdio};
 use std::sync::OnceLock;
+
+use serde_json::Value;
 
 use crate::root;
 
@@ -16,16 +18,26 @@ pub fn binary() -> &'static PathBuf {
 }
 
 fn build() -> PathBuf {
-    let test = env::current_exe().expect("a test knows its own path");
-    let is_profile = |folder: &&Path| !folder.ends_with("deps");
-    let folder = test.ancestors().skip(1).find(is_profile).expect("it is in a folder");
     let mut cargo = Command::new(env!("CARGO"));
     // Each command selects the features that the caller's build most likely used.
-    match folder.ends_with("release") {
-        true => cargo.args(["build", "--quiet", "--release", "--package", "hashslot"]),
-        false => cargo.args(["test", "--quiet", "--no-run", "--test", "it"]),
+    match env!("HASHSLOT_PROFILE") {
+        "release" => cargo.args(["build", "--release", "--package", "hashslot"]),
+        _ => cargo.args(["test", "--no-run", "--test", "it"]),
     };
-    let status = cargo.current_dir(root()).status().expect("cargo is there, for it runs this test");
-    assert!(status.success(), "the binary must build");
-    folder.join("hashslot").with_extension(env::consts::EXE_EXTENSION)
+    cargo.args(["--quiet", "--message-format=json-render-diagnostics"]);
+
+    let output = cargo.current_dir(root()).stderr(Stdio::inherit()).output();
+    let output = output.expect("cargo is there, for it runs this test");
+    assert!(output.status.success(), "the binary must build");
+
+    // The layout of the target folder differs between versions of cargo.
+    let messages = serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>();
+    for message in messages.flatten() {
+        if message["target"]["name"] == "hashslot"
+            && let Some(path) = message["executable"].as_str()
+        {
+            return PathBuf::from(path);
+        }
+    }
+    panic!("cargo has not named the binary")
 }

@@ -49,6 +49,7 @@ const BANS: &[Ban] = &[
     ban("/work/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("/tmp/", Scope::Everywhere, "a path of one machine is of no use on another"),
     ban("/root/", Scope::Everywhere, "a path of one machine is of no use on another"),
+    ban("/deps", Scope::Code, "the layout of `target` changes between versions: ask cargo"),
     ban("print!(", Scope::Core, "core has no terminal: return the text"),
     ban("println!(", Scope::Core, "core has no terminal: return the text"),
     ban(" rand::", Scope::Core, "use the seeded `SimRng`"),
