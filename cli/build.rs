@@ -1,8 +1,9 @@
 //! Build script: embeds each file of the web app in the binary, plain and compressed.
 //!
 //! The site directory is the first of: `HASHSLOT_SITE`; `site` beside this file, which a packaged
-//! crate must have; `target/site`, the output of `make site`. A clean clone has none: the file
-//! table is then empty, the build still succeeds, and `serve` explains how to build the web app.
+//! crate must have; `target/site`, the output of `make site`; `target/quick-site`, that of
+//! `make run`. A clean clone has none: the file table is then empty, the build still succeeds, and
+//! `serve` explains how to build the web app.
 //! With `cargo install --git` the user has no clone to build it in, so this script builds it.
 //!
 //! Files are compressed once at build time, never while serving a request. The output is `site.rs`
@@ -20,17 +21,7 @@ fn main() -> io::Result<()> {
     println!("cargo::rerun-if-env-changed=HASHSLOT_SITE");
     let out = PathBuf::from(env_var("OUT_DIR"));
     let site = find_site(&out)?;
-    // Create the directory, because cargo reruns the script on every build if a watched path is
-    // missing.
-    if !site.exists() {
-        fs::create_dir_all(&site)?;
-        // Backdate it where the system allows, or cargo sees a change and compiles the crate again.
-        let _ = fs::File::open(&site).and_then(|folder| folder.set_modified(UNIX_EPOCH));
-    }
-    // `index.html` has the hash of the manifest. The directory also gets the static pages,
-    // which this program writes, and which must not cause a rebuild.
-    let index = site.join("index.html");
-    println!("cargo::rerun-if-changed={}", if index.exists() { &index } else { &site }.display());
+    watch(&site)?;
 
     let mut table = String::from("[\n");
     for path in files(&site)? {
@@ -38,6 +29,23 @@ fn main() -> io::Result<()> {
     }
     table.push_str("]\n");
     fs::write(out.join("site.rs"), table)
+}
+
+/// Has cargo run this script again when the site in a directory appears or changes.
+fn watch(site: &Path) -> io::Result<()> {
+    // Create the directory, because cargo reruns the script on every build if a watched path is
+    // missing.
+    if !site.exists() {
+        fs::create_dir_all(site)?;
+        // Backdate it where the system allows, or cargo sees a change and compiles the crate again.
+        let _ = fs::File::open(site).and_then(|folder| folder.set_modified(UNIX_EPOCH));
+    }
+
+    // `index.html` has the hash of the manifest. The directory also gets the static pages,
+    // which this program writes, and which must not cause a rebuild.
+    let index = site.join("index.html");
+    println!("cargo::rerun-if-changed={}", if index.exists() { &index } else { site }.display());
+    Ok(())
 }
 
 /// Sets `cfg(adapter)` if the adapter is built in, which takes both its feature and Unix.
@@ -66,10 +74,16 @@ fn find_site(out: &Path) -> io::Result<PathBuf> {
         return Err(io::ErrorKind::NotFound.into());
     }
     let root = here.parent().unwrap_or(&here);
-    match root.ancestors().any(|folder| folder.ends_with("git/checkouts")) {
-        true => make_site(root, out),
-        false => Ok(root.join("target/site")),
+    if root.ancestors().any(|folder| folder.ends_with("git/checkouts")) {
+        return make_site(root, out);
     }
+
+    let small = root.join("target/site");
+    if small.join("index.html").exists() {
+        return Ok(small);
+    }
+    watch(&small)?;
+    Ok(root.join("target/quick-site"))
 }
 
 /// Builds the web app in cargo's git checkout, copies it to `out`, and removes the build artifacts.
