@@ -102,7 +102,7 @@ pub fn build(sources: &[Source], profile: Profile, on_progress: OnProgress) -> R
     command.args(["build", "--locked", "--lib", "--target", TARGET]).args(profile.cargo_args());
     command.args(packages.iter().map(|package| format!("--package={package}")));
 
-    compile::run(for_wasm(&mut command), &packages, on_progress)?;
+    compile::run(for_wasm(&mut command, profile), &packages, on_progress)?;
     build_binder()?;
 
     sources.iter().map(|source| Ok((source.name, bind(source, profile)?))).collect()
@@ -155,14 +155,15 @@ pub fn build_with_wasm_pack() -> Result<Module> {
         .args(["--out-name", LAB.name, "--out-dir"])
         .arg(&out)
         .env("PATH", env::join_paths([tools].into_iter().chain(env::split_paths(&path)))?);
-    execute(for_wasm(&mut command)).context("`.ci/setup package` installs wasm-pack")?;
+    execute(for_wasm(&mut command, Profile::Shipped))
+        .context("`.ci/setup package` installs wasm-pack")?;
     sort_functions(&out, LAB.name)?;
     Module::read(&out, LAB.name)
 }
 
 /// Sets the compiler flags for the wasm build: no local paths in panic messages, and the section
 /// that wasm-bindgen reads survives `strip`. Flags for the host do not apply to wasm.
-fn for_wasm(command: &mut Command) -> &mut Command {
+fn for_wasm(command: &mut Command, profile: Profile) -> &mut Command {
     let cargo_home = env::var_os("CARGO_HOME").map(PathBuf::from);
     let cargo_home = cargo_home.or_else(|| Some(env::home_dir()?.join(".cargo")));
     let registry = cargo_home.unwrap_or_default().join("registry").join("src");
@@ -176,6 +177,11 @@ fn for_wasm(command: &mut Command) -> &mut Command {
     // A module holds hundreds of paths, and the name of the crate is enough.
     for group in ["simulator", "teaching", "tools"] {
         flags.push(format!("--remap-path-prefix=core/{group}/="));
+    }
+    // It would add a third to the optimised crates. As a setting of the profile, this would also
+    // apply to the macros, and so rebuild them.
+    if profile == Profile::Quick {
+        flags.push("-Clto=off".to_owned());
     }
 
     command
