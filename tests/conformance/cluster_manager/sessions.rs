@@ -1,7 +1,7 @@
 //! Three redis-cli sessions that were recorded against real Redis, as code that replays them.
 //!
-//! The recorded transcripts are in `tests/data/recordings/redis-cli/`, one folder per session. The code
-//! between invocations is setup that they do not show: keys, open slots, uncovered slots.
+//! The recorded transcripts are in `tests/data/recordings/redis-cli/`, one folder per session.
+//! The code between invocations is setup that they do not show: keys, open slots, uncovered slots.
 
 use std::thread;
 use std::time::{Duration, Instant};

@@ -111,6 +111,8 @@ fn files() -> Vec<File> {
     let is_exempt = |file: &File| {
         file.name() == "Cargo.lock"
             || ARCHIVES.iter().any(|folder| file.is_in(folder))
+            // A link is Base64, in which any word can occur.
+            || file.is_in("tests/released/") && file.path.contains("/links/")
             || file.path == "tests/core/library/tidy.rs"
     };
     let files: Vec<File> = files.filter(|file| !is_exempt(file)).collect();

@@ -1,5 +1,5 @@
-//! The doctor's four answers for the folders in `tests/data/compose/deployments` equal those of real
-//! containers, before and after each of its repairs.
+//! The doctor's four answers for the folders in `tests/data/compose/deployments` equal those of
+//! real containers, before and after each of its repairs.
 
 mod image;
 mod measure;
