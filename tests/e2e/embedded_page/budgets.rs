@@ -7,10 +7,11 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use hashslot_tests::browser::{site, site_url};
 
-/// The budgets that `docs/speed.md` states, in bytes.
+/// The budgets that `docs/speed.md` states, in bytes. Each leaves a few percent for the differences
+/// between compilers.
 const BUDGETS: [(&str, usize); 3] = [
-    ("hashslot_bg.wasm", 3_300_000),
-    ("tools_bg.wasm", 2_800_000),
+    ("hashslot_bg.wasm", 3_400_000),
+    ("tools_bg.wasm", 2_900_000),
     ("search_engine_bg.wasm", 120_000),
 ];
 

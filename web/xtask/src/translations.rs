@@ -36,13 +36,19 @@ impl Translations {
                 let catalog = po::parse(&text).with_context(|| path.display().to_string())?;
                 match domain {
                     "scripts" => all.files.insert(format!("{domain}.{tag}.json"), json(&catalog)?),
-                    _ => all.files.insert(format!("{domain}.{tag}.po"), text),
+                    _ => all.files.insert(format!("{domain}.{tag}.po"), without_code_paths(&text)),
                 };
             }
             all.tags.push(tag);
         }
         Ok(all)
     }
+}
+
+/// Drops the references to Rust files. They lead nowhere on a site, and cost every reader bytes.
+fn without_code_paths(po: &str) -> String {
+    let is_code_path = |line: &str| line.starts_with("#: ") && line.trim_end().ends_with(".rs");
+    po.split_inclusive('\n').filter(|line| !is_code_path(line)).collect()
 }
 
 /// `{"msgid": [form, ...]}`, without empty and fuzzy entries.
