@@ -2,6 +2,7 @@
 
 mod figures;
 mod goals;
+mod sample_labs;
 mod state;
 mod stored;
 mod texts;
