@@ -1,4 +1,4 @@
-//! What the `hashslot` program and its adapter both need from the operating system.
+//! Terminal output, signal handling, threads and TLS for the `hashslot` program and its adapter.
 //!
 //! A process has one terminal and one handler for each signal, so both crates must share their
 //! owners. `hashslot` re-exports these modules.

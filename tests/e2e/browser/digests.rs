@@ -18,7 +18,8 @@ pub async fn replay(page: &Page, saved: &str) -> Value {
 }
 
 async fn replay_on(site: &Path, page: &Page, saved: &str) -> Value {
-    let (bindings, saved) = (url_in(site, "hashslot.js"), json!(saved));
+    let bindings = url_in(site, "hashslot.js");
+    let saved = json!(saved);
     page.evaluate(&format!("const bindings = './{bindings}', saved = {saved}; {LOAD}")).await
 }
 

@@ -24,9 +24,10 @@ pub fn build(site: &Path, on_progress: OnProgress) -> Result<()> {
 
     let manifest = manifest_in(site)?.context("the lab is not built: run `make site`")?;
     let program = target_dir().join(format!("debug/write-pages{}", env::consts::EXE_SUFFIX));
-    let (published, folder) = (target_dir().join("pages"), site.join(FOLDER));
+    let published = target_dir().join("pages");
     execute(Command::new(program).arg(site.join(manifest.file_name())).arg(&published))?;
 
+    let folder = site.join(FOLDER);
     if folder.exists() {
         fs::remove_dir_all(&folder)?;
     }
