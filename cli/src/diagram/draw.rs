@@ -168,6 +168,7 @@ fn cell_below(node: &Node) -> Cell {
             Link::Behind => (Style::Plain, format!("└ {port} behind")),
             Link::Syncing => (Style::Plain, format!("└ {port} syncing")),
             Link::Down => (Style::Bad, format!("└ {port} link down")),
+            Link::Cut => (Style::Bad, format!("└ {port} cut off")),
         },
         (None, _) => (Style::Bad, format!("! {port} also a master")),
     }

@@ -66,6 +66,9 @@ enum Link {
     Behind,
     Syncing,
     Down,
+    /// A real replica that has not noticed a cut between it and its master.
+    #[cfg_attr(not(adapter), allow(dead_code))]
+    Cut,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -91,6 +94,14 @@ impl Diagram {
         };
         self.cuts == other.cuts && self.nodes.iter().map(shape).eq(other.nodes.iter().map(shape))
     }
+}
+
+/// Returns the pairs of nodes that the directed `paths` connect, sorted and with the lower port first.
+fn undirected(paths: impl Iterator<Item = (u16, u16)>) -> Vec<(u16, u16)> {
+    let mut pairs = Vec::from_iter(paths.map(|(from, to)| (from.min(to), from.max(to))));
+    pairs.sort_unstable();
+    pairs.dedup();
+    pairs
 }
 
 /// The diagram that was drawn last, so that the next one is drawn only if it has news.

@@ -7,7 +7,7 @@ use hashslot::real::diff::{self, NodeReport, StepResult};
 use hashslot_core::base::NodeId;
 use hashslot_core::sim::step::Port;
 
-use super::{Diagram, Link, Node, Process, Role};
+use super::{Diagram, Link, Node, Process, Role, undirected};
 
 /// The last known state of each node. A silent node keeps its place in the diagram.
 #[derive(Default)]
@@ -17,8 +17,8 @@ pub struct RealNodes {
 }
 
 impl RealNodes {
-    /// Reads the reports after a step.
-    pub fn after(&mut self, result: &StepResult) -> Diagram {
+    /// Reads the reports after a step. `cuts` are the directed paths that the steps have cut.
+    pub fn after(&mut self, result: &StepResult, cuts: &[(Port, Port)]) -> Diagram {
         let tables = || result.reports.values().filter_map(|report| report.table.as_ref());
         for (port, report) in &result.reports {
             let myself = report.table.as_ref().and_then(|table| table.myself());
@@ -47,8 +47,18 @@ impl RealNodes {
             let is_set = |flag| rows().filter(is_own).any(|row| row.has(flag));
             node.flag = is_set("fail").then_some("FAIL").or(is_set("fail?").then_some("PFAIL"));
         }
-        let nodes = self.nodes.values().cloned().collect();
-        Diagram { nodes, is_cluster: !self.ports.is_empty(), cuts: Vec::new() }
+
+        let cuts = undirected(cuts.iter().map(|(from, to)| (from.number(), to.number())));
+        let mut nodes: Vec<Node> = self.nodes.values().cloned().collect();
+        for node in &mut nodes {
+            // A replica reports its link as up until `repl-timeout` ends, which takes a minute.
+            if let Role::Replica { of: Some(master), link: link @ Link::InSync } = &mut node.role
+                && cuts.contains(&(node.port.min(*master), node.port.max(*master)))
+            {
+                *link = Link::Cut;
+            }
+        }
+        Diagram { nodes, is_cluster: !self.ports.is_empty(), cuts }
     }
 
     fn of_row(&self, row: &NodeEntry) -> Node {

@@ -5,7 +5,7 @@ use hashslot_core::sim::World;
 use hashslot_core::sim::actor::Server;
 use hashslot_core::view::{self, NodeOnStage, ProcessStatus, RoleOnStage, Stage};
 
-use super::{Diagram, LastDiagram, Link, News, Node, Process, Role, UNASKED_NODES_MAX};
+use super::{Diagram, LastDiagram, Link, News, Node, Process, Role, UNASKED_NODES_MAX, undirected};
 
 /// The flags that are shown, the gravest first.
 const FLAGS: [(Opinion, &str); 4] = [
@@ -24,9 +24,7 @@ impl Diagram {
         let nodes = nodes.map(|(shown, (.., server))| node(&stage, shown, server)).collect();
 
         let cut = stage.faults.iter().filter(|fault| fault.is_cut);
-        let mut cuts = Vec::from_iter(cut.map(|it| (it.from.min(it.to), it.from.max(it.to))));
-        cuts.sort_unstable();
-        cuts.dedup();
+        let cuts = undirected(cut.map(|fault| (fault.from, fault.to)));
         Diagram { nodes, is_cluster: !stage.ring.is_empty(), cuts }
     }
 }

@@ -75,10 +75,34 @@ fn a_real_master_that_has_never_answered_is_drawn_from_the_tables_of_its_peers()
 
     let mut nodes = real::RealNodes::default();
     let replica = format!("slave {old} 0 0 1 connected");
-    let killed = text(&nodes.after(&result("master - 0 0 1 disconnected 0-16383", &replica)), 80);
+    let killed =
+        text(&nodes.after(&result("master - 0 0 1 disconnected 0-16383", &replica), &[]), 80);
     assert!(killed.ends_with("7000 master\n  ✗ silent\n  └ 7001 link down"), "{killed}");
 
     let replaced = result("master,fail - 0 0 1 disconnected", "master - 0 0 2 connected 0-16383");
-    let replaced = text(&nodes.after(&replaced), 80);
+    let replaced = text(&nodes.after(&replaced, &[]), 80);
     assert!(replaced.ends_with("7001 master, 2 keys\n  ✗ 7000 silent, FAIL"), "{replaced}");
+}
+
+#[cfg(adapter)]
+#[test]
+fn a_real_replica_behind_a_cut_is_not_in_sync() {
+    use hashslot::real::Topology;
+    use hashslot::real::diff::{NodeReport, StepResult};
+    use hashslot_core::sim::step::Port;
+
+    let (id, own_id) = ("a".repeat(40), "b".repeat(40));
+    let table = Topology::parse(&format!(
+        "{id} 127.0.0.1:7000@17000 master - 0 0 1 connected 0-16383\n\
+         {own_id} 127.0.0.1:7001@17001 myself,slave {id} 0 0 1 connected\n"
+    ));
+    let [master, replica] = [7000, 7001].map(|port| Port::new(port).unwrap());
+    let reports =
+        [(replica, NodeReport { table, is_linked: true, ..NodeReport::default() })].into();
+    let result = StepResult { reports, ..StepResult::default() };
+
+    let drawn = |cuts: &[(Port, Port)]| text(&real::RealNodes::default().after(&result, cuts), 80);
+    assert!(drawn(&[]).ends_with("└ 7001 in sync"), "{}", drawn(&[]));
+    let cut = drawn(&[(master, replica)]);
+    assert!(cut.ends_with("└ 7001 cut off\n  ✗ network cut: 7000↔7001"), "{cut}");
 }

@@ -24,13 +24,14 @@ fn equal_sides_end_with_0() {
     let (shown, message) = (text(&output.stdout), text(&output.stderr));
     assert_eq!(code(&output), 0, "{shown}{message}");
     assert!(shown.starts_with("equal  made.md: ") && shown.contains("Redis 7.0."), "{shown}");
-    assert_eq!(shown.lines().count(), 1, "{shown}");
+    assert!(shown.contains("simulator\n\nNot compared (--details says why)\n"), "{shown}");
     assert!(message.contains("on new processes of Redis 7.0."), "{message}");
     assert!(message.contains("7000> GET k\n          \"v\"\n"), "{message}");
     assert!(!message.contains(['\r', '\x1b']), "a pipe gets plain lines");
     let json = text(&replay(&folder, &lesson, &["--report", "json"]).stdout);
     let report: Value = serde_json::from_str(&json).expect("one object");
     assert_eq!((&report["outcome"], &report["steps"]), (&"equal".into(), &3.into()));
+    assert_eq!(report["not_compared"][0]["reason"], "not_read");
 }
 
 /// Replays a lesson after `ulimit` with the given options.

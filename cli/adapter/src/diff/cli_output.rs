@@ -9,7 +9,8 @@ use hashslot_core::sim::redis_cli::{Mode, Options, ProcessNote, Subcommand};
 use hashslot_core::sim::step::Step;
 use hashslot_core::store::Reply;
 
-use super::masks::{is_masked, masked};
+use super::masks::{MaskedValues, WHOLE_REPLY, is_masked, split};
+use super::not_compared::Reason;
 use crate::plan::step_output::waits_for_redis_cli;
 
 /// Printed only if nodes share an IP address. Simulated nodes do, and real ones do not.
@@ -19,7 +20,16 @@ const ANTI_AFFINITY: [&str; 2] = [
 ];
 
 /// Returns the masked lines and the exit code in the notes of the process that `step` waits for.
-pub fn compared_output(step: &Step, notes: &[ProcessNote]) -> Vec<String> {
+/// Adds the masked parts to `values`.
+pub fn compared_output(
+    step: &Step,
+    notes: &[ProcessNote],
+    values: &mut MaskedValues,
+) -> Vec<String> {
+    if matches!(step, Step::RedisCli(call) if call.is_background) {
+        values.skip("its output", Reason::Background);
+    }
+
     let (mut text, mut end) = (String::new(), None);
     for note in notes.iter().filter(|_| waits_for_redis_cli(step)) {
         match note {
@@ -36,26 +46,36 @@ pub fn compared_output(step: &Step, notes: &[ProcessNote]) -> Vec<String> {
         text = text.replace(&format!("{address}"), &address.endpoint().to_string());
     }
     let mut lines = match options.map(|options| options.mode) {
-        Some(Mode::Command(args)) => reply(&args, text),
-        Some(Mode::Cluster(Subcommand::Call { args, .. })) if is_masked(&args) => Vec::new(),
+        Some(Mode::Command(args)) => reply(&args, text, values),
+        Some(Mode::Cluster(Subcommand::Call { args, .. })) if is_masked(&args) => {
+            values.skip("the replies", Reason::PrintedText);
+            Vec::new()
+        }
         _ => entries(&text),
     };
     lines.extend(end);
     lines
 }
 
-/// Masks a printed reply. The masks of other replies than text need its structure, which is lost.
-fn reply(args: &[Bytes], text: String) -> Vec<String> {
+/// Masks a printed reply.
+fn reply(args: &[Bytes], text: String, values: &mut MaskedValues) -> Vec<String> {
     let is = |index: usize, word: &str| {
         args.get(index).is_some_and(|arg| arg.eq_ignore_ascii_case(word.as_bytes()))
     };
     let is_text = is(0, "info") || is(0, "cluster") && (is(1, "nodes") || is(1, "info"));
-    match masked(args, Reply::bulk(text)) {
-        Reply::Bulk(text) if is_text || !is_masked(args) => {
-            String::from_utf8_lossy(&text).lines().map(|it| it.trim_end().to_owned()).collect()
-        }
-        _ => Vec::new(),
+    if is_text || !is_masked(args) {
+        let Reply::Bulk(text) = split(args, Reply::bulk(text), values) else { return Vec::new() };
+        return String::from_utf8_lossy(&text).lines().map(|it| it.trim_end().to_owned()).collect();
     }
+
+    // The other masks need the structure of the reply. Only a single value has lost none of it.
+    if let [line] = text.lines().collect::<Vec<_>>()[..] {
+        split(args, Reply::bulk(line.trim_matches('"').to_owned()), values);
+    }
+    if values.fields().is_empty() {
+        values.skip(WHOLE_REPLY, Reason::PrintedText);
+    }
+    Vec::new()
 }
 
 /// Sorts the lines of the cluster manager. The lines that describe one node stay together.
@@ -93,7 +113,8 @@ mod tests {
 
     fn compared(text: &str, code: u8) -> Vec<String> {
         let step = Step::parse("$ redis-cli --cluster check localhost:7000").unwrap();
-        compared_output(&step, &[ProcessNote::Printed(text.to_owned()), ProcessNote::Exited(code)])
+        let notes = [ProcessNote::Printed(text.to_owned()), ProcessNote::Exited(code)];
+        compared_output(&step, &notes, &mut MaskedValues::default())
     }
 
     #[test]

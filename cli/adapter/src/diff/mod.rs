@@ -8,10 +8,11 @@
 //!
 //! - [`Stage`] is the interface to a real cluster. Both sides run a lesson into a [`Recording`], at
 //!   the speed set by [`Pace`].
-//! - Replies, log lines and node views are recorded; [`masked`] and [`kind_of`] remove what differs
-//!   between runs, and `host` what differs between machines.
+//! - Replies, log lines and node views are recorded. [`masked`] and [`kind_of`] take out what can
+//!   differ between runs, and `host` what differs between machines.
 //! - [`differences`] aligns the recordings, checks numeric bounds and assigns a [`Rule`].
-//! - [`Report`] holds the result, in human- and machine-readable form.
+//! - [`Report`] holds the result, in human- and machine-readable form. It also lists what was
+//!   [`NotCompared`].
 
 mod bounds;
 mod cli_output;
@@ -21,6 +22,7 @@ mod host;
 mod log_lines;
 mod masks;
 mod node_report;
+mod not_compared;
 mod real_run;
 mod recording;
 mod report;
@@ -42,10 +44,11 @@ pub use crate::plan::{Pace, SkippedStep, lines_of};
 pub use difference::{Difference, Kind, differences};
 pub use log_lines::kind_of;
 pub use masks::{masked, nodes};
+pub use not_compared::{NotCompared, Reason};
 pub use real_run::{Stage, real as play_on};
 pub use recording::{RecordedStep, Recording, Stopped};
 #[doc(hidden)]
-pub use report::Layout;
+pub use report::{Layout, name_list};
 pub use report::{Outcome, Paint, Report, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
 pub use seeds::{Simulated, report, simulate_all};
@@ -53,6 +56,7 @@ pub use seeds::{Simulated, report, simulate_all};
 pub use simulated::output_of;
 #[doc(hidden)]
 pub use {
+    masks::MaskedValues,
     node_report::NodeReport,
     real_run::Observer,
     real_run::play_observed,

@@ -13,7 +13,7 @@ use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::store::Reply;
 use hashslot_lesson::transcript::refusal_line;
 
-use super::cli_output::compared_output;
+use super::compared_text::ComparedOutput;
 use super::host;
 use super::log_lines::kind_of;
 use super::recording::{Logged, Recording, Role, StepResult, Stopped, lets_time_pass, record};
@@ -21,7 +21,7 @@ use super::simulated::with_relative_times;
 use super::snapshot::take_snapshot;
 use crate::error::{LiveError, LiveErrorKind};
 use crate::observe::{LogLine, Stamp};
-use crate::plan::step_output::{StepOutput, command_of};
+use crate::plan::step_output::StepOutput;
 use crate::plan::{Pace, lines_of};
 use crate::steps::cluster::prompt_name;
 use crate::steps::{Cluster, ObservedNote};
@@ -150,7 +150,7 @@ impl<T: Stage> RealRun<'_, T> {
         let was_silent = matches!(step, Step::Restart { .. }) && self.target.is_silent_in_restart();
         let mut came = StepResult { took, was_silent, ..StepResult::default() };
 
-        let mut said = Vec::new();
+        let mut outputs = Vec::new();
         let mut of_redis_cli = Vec::new();
         for ObservedNote { client, kind, note } in noted {
             came.printed.extend(note.lines(&prompt_name(&client), kind));
@@ -158,17 +158,17 @@ impl<T: Stage> RealRun<'_, T> {
                 if let StepOutput::Answered { reply, .. } = &mut output {
                     self.allow_for_host(step, reply, &mut came);
                 }
-                said.push(output.shown(command_of(step)));
+                outputs.push(output);
             }
             if let ClientNote::Process(note) = note {
                 of_redis_cli.push(note);
             }
         }
-        said.extend(compared_output(step, &of_redis_cli));
+        let mut compared = ComparedOutput::of(step, outputs, &of_redis_cli);
 
         if let Err(error) = verdict {
             came.printed.push(refusal_line(&error));
-            said.push(StepOutput::Refused(error.to_string()).shown(&[]));
+            compared.shape.push(StepOutput::Refused(error.to_string()).shown(&[]));
 
             // A condition that stays false is a result, and is compared like a reply. Any other
             // error means that the step was not played.
@@ -176,7 +176,7 @@ impl<T: Stage> RealRun<'_, T> {
                 matches!(step, Step::RunUntil { .. }) && error.kind() == LiveErrorKind::Timeout;
             came.not_done = (!stayed_false).then(|| error.to_string());
         }
-        came.said.push(said);
+        came.add_output(compared);
 
         let ports = self.target.ports();
         came.looks.push(take_snapshot(&ports, |port, words| {

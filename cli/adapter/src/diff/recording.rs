@@ -9,6 +9,8 @@ use hashslot_core::lesson::{Finding, Lesson};
 use hashslot_core::sim::step::{Line, Port, Step};
 use hashslot_core::store::Reply;
 
+use super::compared_text::ComparedOutput;
+use super::masks::MaskedValues;
 use super::node_report::NodeReport;
 use super::snapshot::ViewSnapshot;
 use crate::plan::Pace;
@@ -38,10 +40,14 @@ pub struct StepResult {
     /// The masked replies. On a simulated cluster, followed by the replies if the step had run
     /// slightly later.
     pub said: Vec<Vec<String>>,
+    /// The values that the masks have taken out of each entry of `said`.
+    pub values: Vec<MaskedValues>,
+    /// The lines of the first masked reply, as redis-cli would print them.
+    pub printed_shape: Vec<String>,
     /// The step's output in human-readable form.
     pub printed: Vec<String>,
-    /// The node views at the end of the step. On a simulated cluster, followed by slightly later
-    /// ones.
+    /// The node views at the end of the step. On a simulated cluster, followed by others from
+    /// about that time.
     pub looks: Vec<ViewSnapshot>,
     /// The log lines collected, if the step let time pass.
     pub logged: Vec<Logged>,
@@ -58,6 +64,19 @@ pub struct StepResult {
     pub roles: BTreeMap<Port, Role>,
     /// The state of those servers.
     pub reports: BTreeMap<Port, NodeReport>,
+    /// On a simulated cluster, the directed paths between servers that are cut after the step.
+    pub cuts: Vec<(Port, Port)>,
+}
+
+impl StepResult {
+    /// Adds one sample of the step's output. The first is the one at the step's own time.
+    pub(super) fn add_output(&mut self, output: ComparedOutput) {
+        if self.said.is_empty() {
+            self.printed_shape = output.printed_shape;
+        }
+        self.said.push(output.shape);
+        self.values.push(output.values);
+    }
 }
 
 /// A server's role, as it reports it.

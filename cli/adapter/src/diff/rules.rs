@@ -103,6 +103,8 @@ static VIEWS: Rule = rule(COMMANDS, "CLUSTER NODES, SLOTS, SHARDS, INFO: fields"
 static ROLE: Rule = rule(COMMANDS, "ROLE, HELLO");
 static CONFIG: Rule = rule(COMMANDS, "CONFIG GET, SET, REWRITE, HELP");
 static INFO: Rule = rule(COMMANDS, "INFO: its sections");
+static SLOW: Rule = rule(COMMANDS, "SLOWLOG and LATENCY");
+static OBJECT: Rule = rule(COMMANDS, "OBJECT, MEMORY USAGE, RANDOMKEY");
 static MANAGER: Rule = rule("Founding a cluster", "`redis-cli --cluster` works");
 static SLOW_EXIT: Rule = rule(NETWORK, "The end of a killed process takes a moment");
 static SLOW_START: Rule = rule(NETWORK, "The start of a process takes a moment");
@@ -157,6 +159,8 @@ pub fn all() -> Vec<&'static Rule> {
         &ROLE,
         &CONFIG,
         &INFO,
+        &SLOW,
+        &OBJECT,
         &MANAGER,
         &SLOW_EXIT,
         &SLOW_START,
@@ -207,6 +211,9 @@ const BY_COMMAND: RuleTable = &[
     ("KEYS", &KEYS),
     ("SCAN", &KEYS),
     ("READONLY", &ROUTING),
+    ("SLOWLOG", &SLOW),
+    ("LATENCY", &SLOW),
+    ("OBJECT", &OBJECT),
     ("", &STRINGS),
 ];
 
@@ -269,6 +276,7 @@ pub(super) fn likely_rule(found: &Mismatch) -> &'static Rule {
             }
         }
         (Kind::Reply | Kind::Timing, Line::Step(Step::Answer(_))) => &MANAGER,
+        (Kind::Timing, Line::Step(Step::Run(_))) => &PFAIL,
         (Kind::Reply | Kind::Timing, _) => &ORDER,
     }
 }
@@ -285,6 +293,12 @@ const NOT_SIMULATED: &[&str] = &[
     "Successfully created the temporary AOF",
     "Successfully renamed the temporary AOF",
     "Removing the history file",
+    // A child that is still running when the next one is due, as on a busy machine.
+    "AOF was enabled but there is already ",
+    "Killing running AOF rewrite child",
+    "There is a child ",
+    "Replica is about to load the RDB file received from the master, but there is a pending RDB",
+    "No BGSAVE in progress, but another BG operation is active",
     "Reading from client: ",
     "Error writing to client: ",
     LATE_PASSWORD,
@@ -432,6 +446,7 @@ mod tests {
             expected: vec![format!("Clear FAIL state for node <id> {BACK_AS_MASTER}")],
             observed: "no such line".to_owned(),
             at_ms: None,
+            printed: None,
             is_half_cut: false,
             is_after_kill: false,
             is_before_kill: false,
@@ -452,6 +467,7 @@ mod tests {
                 expected: vec!["no such line".to_owned()],
                 observed: "Synchronization with replica 127.0.0.1:7003 succeeded".to_owned(),
                 at_ms: Some(5_117),
+                printed: None,
                 is_half_cut: false,
                 is_after_kill: false,
                 is_before_kill,
@@ -463,6 +479,32 @@ mod tests {
         assert_eq!(explanation(link, true), Some(&SLOW_EXIT));
         assert_eq!(explanation(link, false), None);
         assert_eq!(explanation("$ run 6s", true), None);
+    }
+
+    #[test]
+    fn a_child_that_is_late_on_a_busy_machine_is_explained() {
+        let taken = RecordedStep {
+            line: 1,
+            action: Line::parse("$ run 1s").unwrap(),
+            came: StepResult::default(),
+        };
+        let observed = "AOF was enabled but there is already another background operation. An AOF \
+                        background was scheduled to start when possible.";
+        let found = Mismatch {
+            taken: &taken,
+            kind: Kind::Log,
+            place: "the log of 7003".to_owned(),
+            expected: vec!["no such line".to_owned()],
+            observed: observed.to_owned(),
+            at_ms: Some(0),
+            printed: None,
+            is_half_cut: false,
+            is_after_kill: false,
+            is_before_kill: false,
+            is_after_restore: false,
+            beside: vec![&taken],
+        };
+        assert_eq!(explained_by(&found), Some(&LOG));
     }
 
     #[test]

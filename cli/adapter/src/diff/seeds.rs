@@ -5,8 +5,11 @@
 //! difference is reported, the seeds are simulated again with the measured times of the real run.
 
 use hashslot_core::sim::World;
+use hashslot_core::sim::step::Port;
 use hashslot_host::parallel;
 
+use super::difference::ReplyCheck;
+use super::masks::MaskedField;
 use super::simulated::{TimingVariation, simulated};
 use super::{Plan, RecordedStep, Recording, Report, SEEDS, StepResult, Stopped, differences};
 use crate::stop;
@@ -18,16 +21,56 @@ pub struct Simulated {
     worlds: Vec<(TimingVariation, World)>,
     /// A cluster whose nodes have the lesson's IDs.
     pub(super) reference: World,
+    leaves_out: Vec<String>,
 }
 
 impl Simulated {
-    /// Returns a simulated output of step `index`, if no run has the same as the real one.
+    /// Returns what a simulated run shows at step `index`, if no run has the real output. Of a page
+    /// of fields, such as INFO, it returns only those that differ.
+    #[doc(hidden)]
+    pub fn differing_lines(&self, index: usize, real: &StepResult) -> Option<Vec<String>> {
+        let first = &self.recordings.first()?.steps.get(index)?.came;
+        let comparison = self.reply_check().compare(index, real);
+        if !comparison.differs() {
+            return None;
+        }
+        if real.printed_shape.len() <= 1 {
+            return Some(first.printed.clone());
+        }
+
+        let mut lines = first.printed_shape.clone();
+        lines.retain(|line| !real.printed_shape.contains(line));
+        for field in &comparison.differing {
+            let simulated = first.values.first().and_then(|values| values.comparable(&field.name));
+            lines.extend(simulated.map(MaskedField::line));
+        }
+        Some(if lines.is_empty() { first.printed.clone() } else { lines })
+    }
+
+    #[deprecated(note = "use `differing_lines`")]
     #[doc(hidden)]
     pub fn differing_output(&self, index: usize, real: &StepResult) -> Option<&[String]> {
-        let said = real.said.first()?;
-        let mut steps = self.recordings.iter().filter_map(|run| run.steps.get(index));
-        let first = steps.clone().next()?;
-        steps.all(|step| !step.came.said.contains(said)).then_some(&first.came.printed)
+        let first = self.recordings.first()?.steps.get(index)?;
+        self.reply_check().compare(index, real).differs().then_some(&first.came.printed)
+    }
+
+    /// Names the parts of the real output of step `index` that are not compared.
+    #[doc(hidden)]
+    pub fn not_compared(&self, index: usize, real: &StepResult) -> Vec<String> {
+        let skipped = self.reply_check().compare(index, real).skipped;
+        skipped.into_iter().map(|(name, _)| name).collect()
+    }
+
+    /// Returns the directed paths that the steps up to `index` leave cut.
+    #[doc(hidden)]
+    pub fn cuts_after(&self, index: usize) -> &[(Port, Port)] {
+        let taken = self.recordings.first().and_then(|run| run.steps.get(index));
+        taken.map_or(&[], |taken| &taken.came.cuts)
+    }
+
+    pub(super) fn reply_check(&self) -> ReplyCheck<'_> {
+        let ignored = self.leaves_out.iter().map(String::as_str).collect();
+        ReplyCheck { simulated: &self.recordings, ignored }
     }
 
     fn with_seeds(plan: &Plan, seeds: u64) -> Result<Simulated, Stopped> {
@@ -35,7 +78,9 @@ impl Simulated {
         let form =
             |timing: TimingVariation| Some((timing, (plan.form)(timing.setup(&plan.setup))?));
         let worlds = (0..seeds).map(|index| TimingVariation::of(index, seeds)).filter_map(form);
-        let mut all = Simulated { recordings: Vec::new(), worlds: worlds.collect(), reference };
+        let leaves_out = plan.leaves_out.iter().map(|&part| part.to_owned()).collect();
+        let mut all =
+            Simulated { recordings: Vec::new(), worlds: worlds.collect(), reference, leaves_out };
         all.recordings = all.play(plan, &[])?;
         Ok(all)
     }

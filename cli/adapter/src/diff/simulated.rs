@@ -20,7 +20,8 @@ use hashslot_core::sim::{Level, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_core::view::log_of;
 
-use super::cli_output::compared_output;
+use super::compared_text::ComparedOutput;
+use super::difference::LAG_MAX;
 use super::log_lines::kind_of;
 use super::recording::{
     Logged, RecordedStep, Recording, StepResult, Stopped, lets_time_pass, record,
@@ -28,7 +29,7 @@ use super::recording::{
 use super::snapshot::{ViewSnapshot, take_snapshot};
 use crate::observe::{LogLine, NameMap, Stamp};
 use crate::plan::Pace;
-use crate::plan::step_output::{StepOutput, command_of, simulate, waits_for_redis_cli};
+use crate::plan::step_output::{StepOutput, simulate, waits_for_redis_cli};
 
 /// Extra delays after which a snapshot or a command is repeated, to allow for the latency of real
 /// nodes.
@@ -148,26 +149,17 @@ impl SimRun {
         self.catch_up(real.map(|real| self.world.now() + timing.delay_before(step, real)));
         let step = &self.with_own_ids(step);
         let begun = self.world.now();
-        let mut said = Vec::new();
-        let is_command = match step {
-            Step::RedisCli(call) => !call.is_background && !call.manages_cluster(),
-            _ => matches!(step, Step::Command { .. }),
-        };
-        if is_command {
-            for later in EXTRA_DELAYS {
-                let (mut world, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
-                world.run_for(later, &mut trace);
-                said.push(output_of(step, &mut world, &mut trace, &self.names));
-            }
-        }
+        let later_outputs = self.later_outputs(step);
+
         let from = self.trace.len();
-        let now = output_of(step, &mut self.world, &mut self.trace, &self.names);
+        let (output, earlier_look) = self.apply(step);
         let printed = printed(&self.world, &self.trace, from);
         let printed = printed.iter().map(|line| self.names.output_to_script(line)).collect();
-        said.insert(0, now);
         self.learn_ids_of(step);
         let took = self.world.now().since(begun);
+
         let mut looks = self.snapshots(real.is_some());
+        looks.extend(earlier_look);
         if self.catch_up(end) {
             looks.push(snapshot_of(&self.world, &self.names));
         }
@@ -177,7 +169,46 @@ impl SimRun {
         } else if real.is_none() {
             self.world.run_for(timing.step_pause, &mut self.trace);
         }
-        StepResult { said, printed, looks, took, ..StepResult::default() }
+
+        let cuts = cuts_of(&self.world);
+        let mut result = StepResult { printed, looks, took, cuts, ..StepResult::default() };
+        for output in [output].into_iter().chain(later_outputs) {
+            result.add_output(output);
+        }
+        result
+    }
+
+    /// Returns the outputs that a command would have after each of the [`EXTRA_DELAYS`].
+    fn later_outputs(&self, step: &Step) -> Vec<ComparedOutput> {
+        let is_command = match step {
+            Step::RedisCli(call) => !call.is_background && !call.manages_cluster(),
+            _ => matches!(step, Step::Command { .. }),
+        };
+        if !is_command {
+            return Vec::new();
+        }
+
+        let output_after = |delay| {
+            let (mut world, mut trace) = (self.world.clone(), Trace::new(Level::Facts));
+            world.run_for(delay, &mut trace);
+            compared_output_of(step, &mut world, &mut trace, &self.names)
+        };
+        EXTRA_DELAYS.map(output_after).into()
+    }
+
+    /// Applies a step. A long `run` also returns the views [`LAG_MAX`] before its end.
+    fn apply(&mut self, step: &Step) -> (ComparedOutput, Option<ViewSnapshot>) {
+        let SimRun { world, trace, names, .. } = self;
+        match *step {
+            Step::Run(span) if span > LAG_MAX => {
+                let first_part = Step::Run(span.saturating_sub(LAG_MAX));
+                let mut output = compared_output_of(&first_part, world, trace, names);
+                let look = snapshot_of(world, names);
+                output.shape.extend(output_of(&Step::Run(LAG_MAX), world, trace, names));
+                (output, Some(look))
+            }
+            _ => (compared_output_of(step, world, trace, names), None),
+        }
     }
 
     /// Runs until `time`, if that is in the future. Returns whether time has passed.
@@ -295,6 +326,15 @@ pub fn output_of(
     trace: &mut Trace,
     names: &NameMap,
 ) -> Vec<String> {
+    compared_output_of(step, world, trace, names).shape
+}
+
+fn compared_output_of(
+    step: &Step,
+    world: &mut World,
+    trace: &mut Trace,
+    names: &NameMap,
+) -> ComparedOutput {
     let from = trace.len();
     let named = simulate(world, trace, step).into_iter().map(|one| match one {
         StepOutput::Answered { client, reply } => {
@@ -314,7 +354,13 @@ pub fn output_of(
             _ => {}
         }
     }
-    named.map(|one| one.shown(command_of(step))).chain(compared_output(step, &notes)).collect()
+    ComparedOutput::of(step, named.collect(), &notes)
+}
+
+fn cuts_of(world: &World) -> Vec<(Port, Port)> {
+    let port_of = |actor| world.servers().find(|server| server.0 == actor).map(|server| server.1);
+    let cut = world.network().paths().faults().filter(|fault| fault.is_cut);
+    cut.filter_map(|fault| port_of(fault.from).zip(port_of(fault.to))).collect()
 }
 
 /// Sorts log lines by time and sets each one's `at_ms` relative to the earliest.

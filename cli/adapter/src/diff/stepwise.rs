@@ -71,7 +71,9 @@ impl Simulated {
             Verdict::Failed
         } else if command.is_some_and(|command| leaves_out.contains(&command.name)) {
             Verdict::NotCompared
-        } else if differences(&alone(real), &simulated, profile, &[]).is_empty() {
+        } else if !self.reply_check().compare(index, real).differs()
+            && differences(&alone(real), &simulated, profile, &[]).is_empty()
+        {
             Verdict::Same
         } else {
             Verdict::Different

@@ -29,6 +29,8 @@ use crate::observe::views::Views;
 
 /// The name of the one part of a reply to ROLE, for [`not_compared`].
 pub const ROLE_PART: &str = "";
+/// Stands for the counters, offsets and other masked values of replies, in [`not_compared`].
+pub const MASKED_VALUES_PART: &str = "masked values";
 
 /// The most memory that a guest takes on one node, in megabytes.
 const GUEST_MB_MAX: u64 = 16;
@@ -309,6 +311,8 @@ pub fn match_shape(
 pub fn not_compared(target: &ExistingTarget, twin: &World) -> Vec<&'static str> {
     // Which keys of a slot come first depends on their names.
     let mut parts = vec!["cluster|getkeysinslot"];
+    // The twin has the cluster's topology, but not its past.
+    parts.push(MASKED_VALUES_PART);
     if target.access != Access::Lent {
         parts.extend([
             "db0",

@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of};
+use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of, name_list};
 use hashslot::real::{
     Access, CleanupPolicy, Destination, ExistingTarget, ReplayPlan, Target, stop,
 };
@@ -13,8 +13,7 @@ use hashslot::terminal::{Style, Terminal, sanitize};
 use hashslot::{output, progress};
 use hashslot_core::base::SimDuration;
 use hashslot_core::lesson::Lesson;
-use hashslot_core::node::spec_of;
-use hashslot_core::sim::step::{Line, Step};
+use hashslot_core::sim::step::Line;
 
 use super::captions::Captions;
 use super::commentary::Commentary;
@@ -96,7 +95,6 @@ fn print_nodes(target: &ExistingTarget) {
 }
 
 pub struct Transcript<'a> {
-    plan: &'a ReplayPlan,
     simulated: &'a Simulated,
     captions: Captions,
     commentary: Commentary,
@@ -113,7 +111,7 @@ pub struct Transcript<'a> {
 
 impl<'a> Transcript<'a> {
     pub fn new(
-        plan: &'a ReplayPlan,
+        plan: &ReplayPlan,
         simulated: &'a Simulated,
         written: &Lesson,
         is_stepping: bool,
@@ -124,7 +122,6 @@ impl<'a> Transcript<'a> {
         }
         let position = (0, lines_of(&plan.lesson, plan.pace).len());
         Transcript {
-            plan,
             simulated,
             captions: Captions::of(written),
             commentary: Commentary::new(node_timeout(plan)),
@@ -155,21 +152,17 @@ impl<'a> Transcript<'a> {
     }
 
     /// Draws the real cluster on a terminal, if its shape has changed.
-    fn draw_news(&mut self, result: &StepResult) {
+    fn draw_news(&mut self, index: usize, result: &StepResult) {
         if !output::is_stderr_a_terminal() || result.reports.is_empty() {
             return;
         }
-        if let Some(diagram) = self.diagram.update(self.nodes.after(result), News::Shape) {
+        let diagram = self.nodes.after(result, self.simulated.cuts_after(index));
+        if let Some(diagram) = self.diagram.update(diagram, News::Shape) {
             errln!("\n{}\n", diagram.lines(&self.terminal).join("\n"));
         }
     }
 
-    fn print_difference(&mut self, step: &Step, simulated: &[String]) {
-        let spec = step.sent_command().and_then(|args| spec_of(&args));
-        if spec.is_some_and(|spec| self.plan.leaves_out.contains(&spec.name)) {
-            return self.note("(not compared: it depends on your data)");
-        }
-
+    fn print_difference(&mut self, simulated: &[String]) {
         // This is no verdict yet, so it is not red: these runs lack the times of the real one.
         let simulated = if simulated.is_empty() { &["(no output)".to_owned()] } else { simulated };
         self.print(Style::Emphasis, "simulator: ", simulated);
@@ -219,13 +212,17 @@ impl Observer for Transcript<'_> {
         }
         let Line::Step(step) = action else { return ControlFlow::Continue(()) };
 
-        if let Some(simulated) = self.simulated.differing_output(index, result) {
-            self.print_difference(step, simulated);
+        if let Some(simulated) = self.simulated.differing_lines(index, result) {
+            self.print_difference(&simulated);
+        }
+        let omitted = self.simulated.not_compared(index, result);
+        if !omitted.is_empty() {
+            self.note(&format!("(not compared: {})", name_list(&omitted)));
         }
         for remark in self.commentary.after(step, result) {
             self.note(&remark);
         }
-        self.draw_news(result);
+        self.draw_news(index, result);
         ControlFlow::Continue(())
     }
 }

@@ -1,40 +1,40 @@
 //! Finds behaviour of a real cluster that no simulated run showed.
 //!
 //! The recordings are aligned step by step, and each step is compared by these rules:
-//! 1. Replies: at least one simulated cluster gives exactly the same reply, now or slightly later.
-//! 2. The duration of a `run until`: between the shortest and the longest simulated one, widened by
-//!    half of their spread and by [`SLACK`], because a real machine has other load.
+//! 1. Replies: at least one simulated cluster gives a reply of the same shape, now or slightly
+//!    later. Each masked value is then compared as its mask says. See `replies`.
+//! 2. Durations: that of a `run until`, and the time to detect a killed node. See `timing`.
 //! 3. Log lines written while time passed: each kind of real line occurs in a simulated cluster at
 //!    that step or an adjacent one, and each kind that all simulated clusters write occurs in the
 //!    real log. Which of several equivalent nodes writes a line is random, so it is ignored; rule 5
 //!    compares each node's view.
 //! 4. Numbers in a log line: within the bounds that the simulator's rules define, if any.
-//! 5. Node views: at least one simulated cluster shows the same value now, slightly later, or at
-//!    the previous step. A value counts as different only if it stays so for about a second, to
-//!    allow for messages in flight. The effect of starting or stopping a node is compared at the
-//!    next command or after time has passed, because a real start is not instant.
+//! 5. Node views: at least one simulated cluster shows the same value at about that time. See
+//!    `views`.
+
+mod replies;
+mod timing;
+mod views;
 
 use std::collections::BTreeSet;
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::node::{Profile, spec_of};
+use hashslot_core::node::Profile;
 use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
 use serde::Serialize;
 
 use super::bounds;
 use super::recording::{RecordedStep, Recording};
 use super::rules::{Rule, explained_by, likely_rule};
-use super::snapshot::{ViewKey, ViewSnapshot};
 use crate::plan::lines::FINAL_WAIT;
-use crate::plan::step_output::waits_for_redis_cli;
+pub(super) use replies::ReplyCheck;
+pub(super) use views::LAG_MAX;
 
 /// How much longer or shorter a step may take on a real machine.
 const SLACK: SimDuration = SimDuration::from_millis(500);
 /// A wait shorter than this counts as instant: polling all real nodes can take this long even if
 /// the condition already holds.
 const POLL_LATENCY: SimDuration = SimDuration::from_millis(200);
-/// How long a view must stay different to count, to allow for messages in flight.
-const SETTLE_TIME: SimDuration = SimDuration::from_millis(900);
 /// Maximum number of steps between a kill and the step that reads the log lines it caused.
 const KILLS_BEFORE: usize = 2;
 /// Maximum number of distinct simulator results shown for one difference.
@@ -96,7 +96,7 @@ impl Difference {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct PrintedReplies {
+pub(super) struct PrintedReplies {
     expected: Vec<String>,
     observed: String,
     are_alike: bool,
@@ -110,6 +110,8 @@ pub(super) struct Mismatch<'a> {
     pub expected: Vec<String>,
     pub observed: String,
     pub at_ms: Option<i64>,
+    /// `expected` and `observed` as redis-cli prints them, if they are whole replies.
+    pub printed: Option<PrintedReplies>,
     /// Whether a one-way partition is in effect.
     pub is_half_cut: bool,
     /// Whether a node was killed since time last passed.
@@ -139,7 +141,8 @@ pub fn differences(
         }
         let mut found = Vec::new();
         found.extend(sides.check_reply(index));
-        found.extend(sides.check_timing(index));
+        found.extend(sides.check_wait(index));
+        found.extend(sides.check_detection(index));
         found.extend(sides.check_logs(index));
         found.extend(sides.check_bounds(index));
         found.extend(sides.check_views(index));
@@ -160,7 +163,7 @@ pub fn differences(
                 expected: one.expected.iter().map(|text| sanitize(text)).collect(),
                 observed: sanitize(&one.observed),
                 at_ms: one.at_ms,
-                printed: (one.kind == Kind::Reply).then(|| sides.printed_replies(index)),
+                printed: one.printed,
             });
         }
     }
@@ -193,6 +196,7 @@ impl<'a> Comparison<'a> {
             expected: Vec::new(),
             observed: String::new(),
             at_ms: None,
+            printed: None,
             is_half_cut: false,
             is_after_kill: false,
             is_before_kill: false,
@@ -204,56 +208,6 @@ impl<'a> Comparison<'a> {
     /// Returns step `index` of every simulated recording.
     fn simulated_steps(&self, index: usize) -> impl Iterator<Item = &'a RecordedStep> + use<'a> {
         self.simulated.iter().filter_map(move |recording| recording.steps.get(index))
-    }
-
-    fn check_reply(&self, index: usize) -> Option<Mismatch<'a>> {
-        if let Line::Step(step) = &self.real.steps[index].action
-            && let Some(spec) = step.sent_command().and_then(|args| spec_of(&args))
-            && self.ignored.contains(&spec.name)
-        {
-            return None;
-        }
-        let real = self.real.steps[index].came.said.first()?;
-        let is_known = self.simulated_steps(index).any(|taken| taken.came.said.contains(real));
-        let first = |taken: &RecordedStep| taken.came.said.first().map(|said| shown(said));
-        (!is_known).then(|| Mismatch {
-            expected: tally(self.simulated_steps(index).filter_map(first)),
-            observed: shown(real),
-            ..self.mismatch(index, Kind::Reply, "the answer")
-        })
-    }
-
-    fn printed_replies(&self, index: usize) -> PrintedReplies {
-        // Replies that differ only in masked parts count as one.
-        let first_like = |taken: &RecordedStep| {
-            let said = taken.came.said.first();
-            self.simulated_steps(index).find(|other| other.came.said.first() == said).map(printed)
-        };
-        let expected: Vec<String> = self.simulated_steps(index).filter_map(first_like).collect();
-        let observed = printed(&self.real.steps[index]);
-        let are_alike = expected.contains(&observed);
-        PrintedReplies { expected: tally(expected.into_iter()), observed, are_alike }
-    }
-
-    fn check_timing(&self, index: usize) -> Option<Mismatch<'a>> {
-        let taken = &self.real.steps[index];
-        let Line::Step(Step::RunUntil { .. }) = &taken.action else { return None };
-        let timed_out =
-            |taken: &RecordedStep| taken.came.said.first().is_some_and(|said| !said.is_empty());
-        let spans: Vec<u64> = self
-            .simulated_steps(index)
-            .filter(|taken| !timed_out(taken))
-            .map(|taken| taken.came.took.micros())
-            .collect();
-        let (low, high) = (*spans.iter().min()?, *spans.iter().max()?);
-        let slack = (high - low) / 2 + SLACK.micros();
-        let took = taken.came.took.micros();
-        let fits = (low.saturating_sub(slack)..=high + slack).contains(&took);
-        (!fits && !timed_out(taken)).then(|| Mismatch {
-            expected: vec![format!("{} to {} ms", low / 1_000, high / 1_000)],
-            observed: format!("{} ms", took / 1_000),
-            ..self.mismatch(index, Kind::Timing, "how long it took")
-        })
     }
 
     fn check_logs(&self, index: usize) -> Vec<Mismatch<'a>> {
@@ -360,72 +314,6 @@ impl<'a> Comparison<'a> {
         });
         beyond.collect()
     }
-
-    fn check_views(&self, index: usize) -> Vec<Mismatch<'a>> {
-        let Some(look) = self.real.steps[index].came.looks.first() else { return Vec::new() };
-        if !self.compares_views(index) {
-            return Vec::new();
-        }
-        let before = (0..index).rev().find(|at| self.compares_views(*at));
-        let mut places: BTreeSet<&ViewKey> = look.keys().collect();
-        places.extend(self.always_shown(index));
-        places.retain(|place| !self.ignored.contains(&&place.about[..]));
-        let is_new = |place: &ViewKey| before.is_none_or(|at| !self.differs(at, place));
-        let stays =
-            |place: &ViewKey| self.until_time_passed(index).all(|at| self.differs(at, place));
-        let odd = places.into_iter().filter(|place| is_new(place) && stays(place));
-        odd.map(|place| Mismatch {
-            expected: tally(self.simulated_steps(index).filter_map(|taken| {
-                let look = taken.came.looks.first()?;
-                Some(look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()))
-            })),
-            observed: look.get(place).cloned().unwrap_or_else(|| NOTHING.to_owned()),
-            ..self.mismatch(index, Kind::View, &place.to_string())
-        })
-        .collect()
-    }
-
-    /// Whether node views are compared after this step.
-    fn compares_views(&self, index: usize) -> bool {
-        let taken = &self.real.steps[index];
-        let Line::Step(step) = &taken.action else { return false };
-        taken.lets_time_pass() || waits_for_redis_cli(step) || matches!(step, Step::Command { .. })
-    }
-
-    /// Returns the view keys present in every snapshot of every simulated run at this step.
-    fn always_shown(&self, index: usize) -> BTreeSet<&'a ViewKey> {
-        let mut looks = self.simulated_steps(index).flat_map(|taken| &taken.came.looks);
-        let Some(first) = looks.next() else { return BTreeSet::new() };
-        let mut always: BTreeSet<&ViewKey> = first.keys().collect();
-        for look in looks {
-            always.retain(|place| look.contains_key(place));
-        }
-        always
-    }
-
-    /// Returns the steps from `index` until [`SETTLE_TIME`] has elapsed, or to the last step.
-    fn until_time_passed(&self, index: usize) -> impl Iterator<Item = usize> {
-        let steps = &self.real.steps;
-        let mut passed = SimDuration::ZERO;
-        let mut end = index;
-        while passed < SETTLE_TIME && end + 1 < steps.len() {
-            end += 1;
-            if steps[end].lets_time_pass() {
-                passed = passed + steps[end].came.took;
-            }
-        }
-        index..=end
-    }
-
-    /// Whether the real value at `place` matches no simulated run at this step or the previous one.
-    fn differs(&self, index: usize, place: &ViewKey) -> bool {
-        let Some(look) = self.real.steps[index].came.looks.first() else { return false };
-        let real = look.get(place);
-        let before = index.checked_sub(1).into_iter().flat_map(|at| self.simulated_steps(at));
-        let shows = |look: &ViewSnapshot| look.get(place) == real;
-        let mut known = self.simulated_steps(index).chain(before);
-        !known.any(|taken| taken.came.looks.iter().any(shows))
-    }
 }
 
 const NOTHING: &str = "nothing";
@@ -434,14 +322,6 @@ const NOTHING: &str = "nothing";
 fn sanitize(text: &str) -> String {
     let shown = |c: char| if c.is_control() && c != '\n' { '\u{fffd}' } else { c };
     text.chars().map(shown).collect()
-}
-
-/// Returns the output of a step for a person.
-fn printed(taken: &RecordedStep) -> String {
-    match (&taken.action, &taken.came.printed[..]) {
-        (Line::Step(Step::RunUntil { .. }), []) => "it came true".to_owned(),
-        (_, lines) => sanitize(&shown(lines).replace("\r\n", "\n")),
-    }
 }
 
 fn shown(said: &[String]) -> String {

@@ -2,9 +2,15 @@
 
 use hashslot_core::sim::step::Port;
 
+use hashslot_core::store::Reply;
+
 use super::*;
+use crate::diff::Reason;
+use crate::diff::compared_text::ComparedOutput;
 use crate::diff::recording::{Logged, StepResult};
-use crate::diff::snapshot::Aspect;
+use crate::diff::snapshot::{Aspect, ViewKey, ViewSnapshot};
+use crate::plan::existing::MASKED_VALUES_PART;
+use crate::plan::step_output::StepOutput;
 
 /// Whether the logs of the last step count as following a kill.
 fn ends_after_kill(lines: &[&str]) -> bool {
@@ -83,4 +89,140 @@ fn only_a_rejected_replica_may_be_in_another_phase_of_its_attempt() {
     assert!(!is_explained("[slave 127.0.0.1 7000 sync 0]", 7002), "another node is rejected");
     assert!(!is_explained("[slave 127.0.0.1 7002 sync 0]", 7001), "it has another master");
     assert!(!is_explained("[slave 127.0.0.1 7000 connected 0]", 7001), "it got through");
+}
+
+/// Records one `line` per reply, the last with the reply `last` of the prompt's client.
+fn answered(lines: &[&str], last: Reply) -> Recording {
+    let record = |line: &&str| RecordedStep {
+        line: 1,
+        action: Line::parse(line).unwrap(),
+        came: StepResult::default(),
+    };
+    let mut steps: Vec<RecordedStep> = lines.iter().map(record).collect();
+
+    let RecordedStep { action: Line::Step(step), came, .. } = steps.last_mut().unwrap() else {
+        panic!("it is a step")
+    };
+    let Step::Command { client, .. } = &*step else { panic!("it is a command") };
+    let output = StepOutput::Answered { client: client.clone(), reply: last };
+    came.add_output(ComparedOutput::of(step, vec![output], &[]));
+    Recording { steps, findings: Vec::new() }
+}
+
+/// Compares a real reply with simulated ones. Returns whether it differs, and what is left out.
+fn judged(
+    lines: &[&str],
+    real: Reply,
+    simulated: &[Reply],
+    ignored: &[&str],
+) -> (bool, Vec<Reason>) {
+    let simulated = Vec::from_iter(simulated.iter().map(|reply| answered(lines, reply.clone())));
+    let check = ReplyCheck { simulated: &simulated, ignored: ignored.to_vec() };
+    let result = check.compare(lines.len() - 1, &answered(lines, real).steps.pop().unwrap().came);
+    (result.differs(), result.skipped.into_iter().map(|(_, reason)| reason).collect())
+}
+
+#[test]
+fn the_count_of_wait_must_be_one_of_the_simulated_counts() {
+    let wait = |real, simulated: [i64; 2]| {
+        judged(
+            &["> WAIT 1 500"],
+            Reply::Integer(real),
+            &simulated.map(Reply::Integer),
+            &[MASKED_VALUES_PART],
+        )
+    };
+    assert_eq!(wait(1, [0, 0]), (true, vec![]));
+    assert_eq!(wait(1, [0, 1]), (false, vec![]));
+    assert_eq!(wait(2, [0, 1]), (true, vec![]));
+}
+
+#[test]
+fn an_offset_is_compared_only_if_the_simulated_runs_agree() {
+    let info = |offset: i64| Reply::bulk(format!("slave_repl_offset:{offset}\r\n"));
+    let offset =
+        |real, simulated: [i64; 2]| judged(&["> INFO"], info(real), &simulated.map(info), &[]);
+    assert_eq!(offset(14, [1, 1]), (true, vec![]));
+    assert_eq!(offset(42, [14, 28]), (false, vec![Reason::VariesBetweenRuns]));
+}
+
+#[test]
+fn the_slow_log_is_excused_only_by_a_low_threshold_or_a_users_cluster() {
+    let length = |setting: &str, ignored: &[&str]| {
+        judged(&[setting, "> SLOWLOG LEN"], Reply::Integer(9), &[Reply::Integer(1)], ignored)
+    };
+    assert_eq!(length("> CONFIG SET slowlog-log-slower-than 20000", &[]), (true, vec![]));
+    assert_eq!(
+        length("> CONFIG SET slowlog-log-slower-than 0", &[]),
+        (false, vec![Reason::OwnTraffic])
+    );
+    assert_eq!(
+        length("$ config 7000 slowlog-log-slower-than 5", &[]),
+        (false, vec![Reason::OwnTraffic])
+    );
+    assert_eq!(length("> PING", &[MASKED_VALUES_PART]), (false, vec![Reason::UsersCluster]));
+}
+
+#[test]
+fn a_difference_in_info_is_shown_without_the_masked_fields() {
+    let info = |size: u32, full_syncs: u32, id: &str| {
+        let text =
+            format!("master_replid:{id}\r\nrepl_backlog_size:{size}\r\nsync_full:{full_syncs}\r\n");
+        answered(&["> INFO"], Reply::bulk(text))
+    };
+    let shown = |real: Recording| {
+        let found = differences(&real, &[info(1, 1, "a")], &Profile::REDIS_7_0, &[]).remove(0);
+        let (simulated, real) = found.printed();
+        let is_own = |line: &&str| !simulated[0].lines().any(|other| other == *line);
+        real.lines().filter(is_own).map(str::to_owned).collect::<Vec<_>>()
+    };
+    assert_eq!(shown(info(2, 1, "b")), ["repl_backlog_size:2"]);
+    assert_eq!(shown(info(1, 2, "b")), ["sync_full: 2"]);
+}
+
+/// Records a kill, a `run` of `seconds`, a restart and another `run`, with these cluster states.
+fn outage(seconds: u64, states: [&str; 4]) -> Recording {
+    let lines = ["$ kill 7001", &format!("$ run {seconds}s"), "$ restart 7001", "$ run 8s"];
+    let record = |(line, state): (&&str, &str)| {
+        let about = "cluster_state".to_owned();
+        let key = ViewKey { node: Port::new(7000).unwrap(), aspect: Aspect::State, about };
+        let looks = vec![ViewSnapshot::from([(key, state.to_owned())])];
+        let came =
+            StepResult { looks, took: SimDuration::from_secs(seconds), ..StepResult::default() };
+        RecordedStep { line: 1, action: Line::parse(line).unwrap(), came }
+    };
+    Recording { steps: lines.iter().zip(states).map(record).collect(), findings: Vec::new() }
+}
+
+#[test]
+fn a_state_that_is_wrong_after_a_long_run_counts_although_the_next_step_mends_it() {
+    let (up, down) = (["ok"; 4], ["ok", "fail", "fail", "ok"]);
+    let steps = |seconds, real, simulated: &[[&str; 4]]| {
+        let simulated = Vec::from_iter(simulated.iter().map(|&states| outage(seconds, states)));
+        let found = differences(&outage(seconds, real), &simulated, &Profile::REDIS_7_0, &[]);
+        found.iter().map(|one| one.step).collect::<Vec<_>>()
+    };
+    assert_eq!(steps(10, up, &[down]), [1], "it should have changed");
+    assert_eq!(steps(10, down, &[up]), [1], "it should have stayed");
+    assert_eq!(steps(10, up, &[down, up]), [0; 0], "one seed agrees");
+    assert_eq!(steps(1, up, &[down]), [0; 0], "the change may be under way");
+}
+
+#[test]
+fn a_kill_that_is_detected_too_early_or_too_late_is_a_difference() {
+    let detected_after = |at_ms| {
+        let line = |text: &str, at_ms| Logged {
+            node: Port::new(7000).unwrap(),
+            kind: String::new(),
+            text: text.to_owned(),
+            at_ms,
+        };
+        let mut recording = outage(10, ["ok"; 4]);
+        recording.steps[1].came.logged =
+            vec![line("Connection with master lost.", 0), line("Marking node 1 as failing", at_ms)];
+        recording
+    };
+    let simulated = [2_100, 3_100].map(detected_after);
+    let count = |ms| differences(&detected_after(ms), &simulated, &Profile::REDIS_7_0, &[]).len();
+    assert_eq!([900, 2_000, 4_000, 5_000].map(count), [1, 0, 0, 1]);
 }

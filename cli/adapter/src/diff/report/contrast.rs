@@ -8,6 +8,8 @@ use crate::diff::{Difference, Kind};
 
 /// The most rows of a difference, unless details are requested.
 const ROWS_MAX: usize = 16;
+/// The most rows in which the equal lines of a reply are shown too.
+const CONTEXT_ROWS_MAX: usize = 6;
 const MARGIN: &str = "  ";
 const GUTTER: &str = " | ";
 
@@ -20,7 +22,7 @@ impl Writer<'_> {
         self.wrap(MARGIN, &format!("What differs: {}", one.place));
         self.line("");
 
-        let (real, simulated) = sides(one, self.layout.has_details);
+        let (real, simulated) = sides(one, self.layout.has_details, self.column_width());
         self.table(&real, &simulated);
 
         if one.kind == Kind::Reply && one.is_hidden_in_print() && !self.layout.has_details {
@@ -28,9 +30,13 @@ impl Writer<'_> {
         }
     }
 
+    fn column_width(&self) -> usize {
+        self.layout.width.saturating_sub(MARGIN.len() + GUTTER.len()) / 2
+    }
+
     fn table(&mut self, real: &[String], simulated: &[String]) {
         let paint = self.paint;
-        let width = self.layout.width.saturating_sub(MARGIN.len() + GUTTER.len()) / 2;
+        let width = self.column_width();
         self.line(&(paint.strong)(&format!("{MARGIN}{:width$}{GUTTER}simulated", "real")));
         self.line(&format!("{MARGIN}{0}-+-{0}", "-".repeat(width)));
 
@@ -47,25 +53,26 @@ impl Writer<'_> {
 }
 
 /// Returns the real lines, and those of the simulated results, the most frequent one first.
-fn sides(one: &Difference, has_details: bool) -> (Vec<String>, Vec<String>) {
+fn sides(one: &Difference, has_details: bool, width: usize) -> (Vec<String>, Vec<String>) {
     let (results, real) = if has_details { one.readable() } else { one.printed() };
     let real = lines(real);
-    let mut simulated = lines(results.first().map_or("", String::as_str));
-
-    // In a long reply, such as INFO, the equal lines would push the others out of sight.
-    if real.len().max(simulated.len()) > ROWS_MAX && !has_details {
-        return (only_in(&real, &simulated), only_in(&simulated, &real));
-    }
+    let simulated = lines(results.first().map_or("", String::as_str));
 
     // The eye does not find one other digit among many equal fields.
     let has_equal_line = real.iter().any(|line| simulated.contains(line));
     let real_marked = marked(&real, &simulated, has_equal_line);
-    simulated = marked(&simulated, &real, has_equal_line);
+    let mut simulated_marked = marked(&simulated, &real, has_equal_line);
+
+    // In a long reply, such as INFO, the equal lines would push the others out of sight.
+    let rows = side_by_side(&real_marked, &simulated_marked, width).len();
+    if rows > CONTEXT_ROWS_MAX && has_equal_line && !has_details {
+        return (only_in(&real, &simulated), only_in(&simulated, &real));
+    }
 
     for other in results.iter().skip(1) {
-        simulated.extend(lines(&format!("or {other}")));
+        simulated_marked.extend(lines(&format!("or {other}")));
     }
-    (real_marked, simulated)
+    (real_marked, simulated_marked)
 }
 
 /// Puts a mark before each of `these` lines that `those` lack, if `is_wanted`.
@@ -82,7 +89,8 @@ fn lines(text: &str) -> Vec<String> {
     text.lines().map(str::to_owned).collect()
 }
 
+/// Returns the marked lines of `these` that `those` lack.
 fn only_in(these: &[String], those: &[String]) -> Vec<String> {
-    let own = these.iter().filter(|line| !those.contains(line)).cloned();
-    ["(equal lines are left out)".to_owned()].into_iter().chain(own).collect()
+    let own = these.iter().filter(|line| !those.contains(line)).map(|line| format!("! {line}"));
+    own.chain(["(equal lines are left out)".to_owned()]).collect()
 }

@@ -4,6 +4,7 @@
 
 use std::fmt::Write;
 
+use super::omissions::sentence;
 use super::text::place_of;
 use super::{Difference, Outcome, Report};
 
@@ -74,6 +75,13 @@ fn section(out: &mut String, index: usize, report: &Report) {
     }
     table(out, "Differences (the first may have caused the others)", &report.differences);
     table(out, "Explained differences", &report.explained);
+    if !report.not_compared.is_empty() {
+        put(out, "<h3>Not compared</h3>\n<ul>");
+        for one in &report.not_compared {
+            put(out, &format!("<li>{}", escaped(&sentence(one))));
+        }
+        put(out, "</ul>");
+    }
     if report.outcome != Outcome::Equal {
         put(out, &format!("<p>Again: <code>{}</code></p>", escaped(&report.again)));
     }

@@ -3,6 +3,7 @@
 mod columns;
 mod contrast;
 mod html;
+mod omissions;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -13,11 +14,13 @@ use hashslot_core::lesson::Diagnostic;
 use hashslot_core::node::Profile;
 use serde::Serialize;
 
-use super::difference::{Difference, differences};
+use super::difference::{Difference, ReplyCheck, differences};
+use super::not_compared::{self, NotCompared};
 use super::recording::Recording;
 use super::snapshot::SHARD_IDS;
 use super::{Plan, RecordedStep, SEEDS, SkippedStep};
 pub use html::page;
+pub use omissions::name_list;
 pub use text::{Layout, Paint};
 
 /// A description of the real target that a lesson ran on.
@@ -60,6 +63,8 @@ pub struct Report {
     pub differences: Vec<Difference>,
     /// Differences that a rule explains.
     pub explained: Vec<Difference>,
+    /// What the verdict says nothing about.
+    pub not_compared: Vec<NotCompared>,
     pub not_done: Vec<SkippedStep>,
     /// Deviations of the target from the lesson's expected output. Empty in a fast run.
     pub findings: Vec<Diagnostic>,
@@ -81,6 +86,8 @@ impl Report {
         let all = differences(real, simulated, profile, &leaves_out);
         let (explained, differences): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.is_explained);
+        let check = ReplyCheck { simulated, ignored: leaves_out };
+        let not_compared = not_compared::list(plan.lesson, real, &check);
         let not_done: Vec<SkippedStep> = real.steps.iter().filter_map(SkippedStep::of).collect();
         let findings = match plan.pace.is_fast() {
             true => Vec::new(),
@@ -98,6 +105,7 @@ impl Report {
             outcome: outcome(real, &differences),
             differences,
             explained,
+            not_compared,
             not_done,
             findings,
             again: plan.again,

@@ -5,8 +5,8 @@ use std::time::Duration;
 use hashslot_core::sim::step::{Line, Port};
 
 use super::*;
-use crate::diff::StepResult;
 use crate::diff::recording::Logged;
+use crate::diff::{Reason, StepResult};
 use crate::error::LiveError;
 
 fn recording(line: &str, came: StepResult) -> Recording {
@@ -38,6 +38,7 @@ fn report(real: Recording, simulated: Recording) -> Report {
         outcome: outcome(&real, &differences),
         differences,
         explained,
+        not_compared: Vec::new(),
         not_done: Vec::new(),
         findings: Vec::new(),
         again: "hashslot replay made.md".to_owned(),
@@ -139,8 +140,44 @@ fn a_failover_of_somebody_else_is_named_in_place_of_chance_and_a_bug_report() {
 fn a_long_reply_shows_the_line_that_differs() {
     let long = |last: &str| reply(last, &format!("{}{last}", "same:1\r\n".repeat(50)));
     let text = render(&report(long("role:master"), long("role:slave")), bare());
-    assert!(text.contains("role:master") && text.contains("| role:slave"), "{text}");
+    assert!(text.contains("role:master") && text.contains("| ! role:slave"), "{text}");
     assert!(!text.contains("same:1"), "{text}");
+}
+
+#[test]
+fn equal_lines_that_wrap_do_not_push_the_difference_out() {
+    let equal = format!("master_host:{}\r\n", "h".repeat(80)).repeat(8);
+    let wide = |last: &str| reply(last, &format!("{equal}{last}"));
+    let text = render(&report(wide("size:1"), wide("size:2")), bare());
+    assert!(text.contains("size:1") && text.contains("| ! size:2"), "{text}");
+}
+
+#[test]
+fn every_form_says_what_was_not_compared() {
+    let omitted = |line: Option<usize>, what: &str, reason: Reason| NotCompared {
+        line,
+        action: line.map(|_| "7000> ROLE".to_owned()),
+        what: vec![what.to_owned()],
+        reason,
+        why: reason.sentence(),
+    };
+    let not_compared = vec![
+        omitted(Some(14), "offset", Reason::VariesBetweenRuns),
+        omitted(Some(20), "offset", Reason::VariesBetweenRuns),
+        omitted(None, "the logs", Reason::LogsUnread),
+    ];
+    let report = Report { not_compared, ..equal() };
+
+    let expected = "
+Not compared (--details says why)
+  - line 14, `7000> ROLE`: offset (also at 20)
+  - the logs
+";
+    assert!(report.plain().ends_with(expected), "{}", report.plain());
+    let details = render(&report, Layout { has_details: true, ..bare() });
+    for text in [details, serde_json::to_string(&report).unwrap(), page(&[report])] {
+        assert!(text.contains("Logs are compared only on"), "{text}");
+    }
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Renders a report for a person.
 //!
 //! The order is that of urgency: what is left to do on the user's cluster, the lesson's conclusion,
-//! and one line of verdict. A good run ends there. After any other verdict come its reason and
-//! what to try.
+//! one line of verdict, and the first difference. Then comes what was not compared, and after a
+//! difference, what to try.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -104,6 +104,7 @@ impl Report {
         if layout.has_details && self.seeds > 0 {
             writer.details();
         }
+        writer.not_compared();
         writer.advice();
         writer.out
     }
@@ -238,6 +239,21 @@ impl Writer<'_> {
             let (simulated, real) = one.printed();
             let sides = format!("real: {real}; simulated: {}", simulated.join(" or "));
             self.wrap("  - ", &format!("{}, {}. {sides}", place_of(one), one.place));
+        }
+    }
+
+    fn not_compared(&mut self) {
+        let all = &self.report.not_compared;
+        if all.is_empty() {
+            return;
+        }
+
+        if self.layout.has_details {
+            self.heading("Not compared");
+            self.omissions_with_reasons(all);
+        } else {
+            self.heading("Not compared (--details says why)");
+            self.omissions(all);
         }
     }
 
