@@ -22,9 +22,13 @@ pub fn remove_leftovers() -> Vec<String> {
     for (folder, owner) in RunDir::all() {
         match owner {
             Owner::Gone => remove_folder(&folder, &mut messages),
-            Owner::Alive | Owner::Elsewhere => {
+            Owner::Alive => {
                 messages.push(format!("left {}: its run is still active", folder.display()));
             }
+            Owner::Elsewhere => messages.push(format!(
+                "left {}: it was made on another machine; clean up there, or remove it by hand",
+                folder.display()
+            )),
         }
     }
     for (table, network) in firewall::tables() {

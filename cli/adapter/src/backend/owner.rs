@@ -1,14 +1,16 @@
 //! Ownership marks: labels on Docker resources, and a file in each run directory.
 //!
 //! Each resource carries its run's name and its owner: host name, PID and process start time, since
-//! PIDs are reused. A resource whose owner is dead may be removed; an unmarked one is never
-//! touched.
+//! PIDs are reused. A laptop's host name can change with its network, so the owner also has an ID
+//! of the machine. A resource whose owner is dead may be removed; an unmarked one is never touched.
 
 use std::collections::HashMap;
 use std::fs;
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::SystemTime;
 
+use hashslot_core::base::Digest;
 use rustix::process::{Pid, test_kill_process};
 
 /// The label that holds the run's name.
@@ -47,7 +49,9 @@ impl Owner {
         let Some(pid) = pid.and_then(|pid| pid.parse::<i32>().ok()).and_then(Pid::from_raw) else {
             return Owner::Gone;
         };
-        if machine != Some(&machine_name()) {
+        // The marks of earlier releases have no ID.
+        let has_our_id = parts.next().is_some_and(|id| Some(id) == MACHINE_ID.as_deref());
+        if !has_our_id && machine != Some(&machine_name()) {
             return Owner::Elsewhere;
         }
         let is_there = test_kill_process(pid) != Err(rustix::io::Errno::SRCH);
@@ -60,10 +64,35 @@ impl Owner {
     }
 }
 
-/// Returns the owner label of this process: `host/pid/start-time`.
+/// Returns the owner label of this process: `host/pid/start-time/machine-id`.
 pub fn own_label() -> String {
     let pid = std::process::id();
-    format!("{}/{pid}/{}", machine_name(), start_time(pid))
+    let id = MACHINE_ID.as_deref().unwrap_or_default();
+    format!("{}/{pid}/{}/{id}", machine_name(), start_time(pid))
+}
+
+/// Identifies the scope in which a PID is valid. It is a hash, since others can read the labels.
+static MACHINE_ID: LazyLock<Option<String>> = LazyLock::new(|| {
+    let mut digest = Digest::new();
+    digest.bytes(machine_identity()?.as_bytes());
+    Some(format!("{:x}", digest.value()))
+});
+
+/// The boot and the PID namespace. /etc/machine-id would not do: clones of an image share it.
+#[cfg(not(target_os = "macos"))]
+fn machine_identity() -> Option<String> {
+    let boot = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
+    let namespace = fs::read_link("/proc/self/ns/pid").ok()?;
+    Some(format!("{boot}{}", namespace.display()))
+}
+
+/// The UUID of the hardware.
+#[cfg(target_os = "macos")]
+fn machine_identity() -> Option<String> {
+    let mut ioreg = std::process::Command::new("/usr/sbin/ioreg");
+    let output = ioreg.args(["-rd1", "-c", "IOPlatformExpertDevice"]).output().ok()?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    text.lines().find(|line| line.contains("IOPlatformUUID")).map(str::to_owned)
 }
 
 fn machine_name() -> String {
@@ -93,6 +122,17 @@ mod tests {
         assert_eq!(Owner::read(&ended), Owner::Gone);
         assert_eq!(Owner::read("another machine/1/1"), Owner::Elsewhere);
         assert_eq!(Owner::read(""), Owner::Gone);
+    }
+
+    #[test]
+    fn a_machine_recognises_its_marks_under_another_host_name() {
+        let label = own_label();
+        let (_, rest) = label.split_once('/').unwrap();
+        assert_eq!(Owner::read(&format!("old-name/{rest}")), Owner::Alive);
+
+        let (_, id) = label.rsplit_once('/').unwrap();
+        assert_eq!(Owner::read(&format!("old-name/{}/1/{id}", i32::MAX)), Owner::Gone);
+        assert_eq!(Owner::read(&format!("other/{}/1/0", i32::MAX)), Owner::Elsewhere);
     }
 
     #[test]

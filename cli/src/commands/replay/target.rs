@@ -57,8 +57,13 @@ impl ReplayTarget {
                     if args.keep { CleanupPolicy::Leave } else { CleanupPolicy::Remove };
                 let options =
                     Options { is_confined: !args.allow_outside, afterwards, ..Options::default() };
-                backend(*kind, args.image.as_deref())
-                    .map(|target| Destination::Own(target, options))
+                let target = backend(*kind, args.image.as_deref());
+                if let (TargetKind::Docker, Err(error)) = (kind, &target)
+                    && let Some(advice) = advice_without_docker()
+                {
+                    return Err(Failure::usage(format!("{error}.\n{advice}")));
+                }
+                target.map(|target| Destination::Own(target, options))
             }
             ReplayTarget::Existing(location) => {
                 let access =
@@ -146,6 +151,17 @@ impl DefaultTarget {
 /// Returns what keeps the usual cluster from starting as processes.
 fn obstacle() -> Option<LoopbackObstacle> {
     LoopbackObstacle::find(FIRST_PORT, USUAL_NODES)
+}
+
+/// Says how to replay on processes, unless they cannot listen on this machine anyway.
+fn advice_without_docker() -> Option<String> {
+    if obstacle().is_some() {
+        return None;
+    }
+    Some(match ServerBinary::find_any().and_then(|server| server.must_form_a_stage()) {
+        Ok(()) => "Or use --on processes, which needs no Docker.".to_owned(),
+        Err(error) => format!("Processes need no Docker, but a server: {error}."),
+    })
 }
 
 fn backend(kind: TargetKind, image: Option<&str>) -> Result<Target, LiveError> {

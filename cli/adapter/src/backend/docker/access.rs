@@ -19,7 +19,7 @@ use crate::error::{LiveError, LiveResult};
 use crate::observe::Connection;
 
 /// How long an engine in a virtual machine may take to forward a published port.
-const PUBLISH_TIMEOUT: Duration = Duration::from_secs(5);
+pub(super) const PUBLISH_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(20);
 /// How long a forwarder may take to pass a refusal on.
 const REFUSAL_TIMEOUT: Duration = Duration::from_millis(250);

@@ -19,7 +19,7 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinSet;
 
 use super::helper::{HELPER_IMAGE, HELPER_VAR};
-use super::{host, image};
+use super::{host, image, installation};
 use crate::error::{LiveError, LiveResult};
 
 /// The timeout for every Docker API request except pulling an image.
@@ -255,10 +255,7 @@ fn unreachable(host: &str, error: &Error) -> LiveError {
 
     // Installing Docker does not help with an engine that is installed, or on another machine.
     let remedy = if is_absent(host) {
-        format!(
-            "start it (on Debian: sudo apt-get install docker.io; sudo systemctl start docker), \
-             set {HOST_VAR} to where it listens, or use the target `processes`, which needs none"
-        )
+        format!("{}, or set {HOST_VAR} to where it listens", installation::advice())
     } else {
         format!("start it, or set {HOST_VAR} to where it listens")
     };

@@ -44,16 +44,41 @@ pub async fn ensure(api: &Docker, image: &str, option: &str) -> Result<(), LiveE
     let fetched = tokio::time::timeout(PULL_TIMEOUT, pull(api, image)).await;
     progress::set("");
 
-    let why = match fetched {
+    let (code, why) = match fetched {
         Ok(Ok(())) => return Ok(()),
-        Ok(Err(error)) => error_message(&error),
-        Err(_) => format!("it took more than {} s", PULL_TIMEOUT.as_secs()),
+        Ok(Err(error)) => (status(&error), error_message(&error)),
+        Err(_) => (None, format!("it took more than {} s", PULL_TIMEOUT.as_secs())),
     };
+    let remedy = pull_remedy(image, code, &why);
     Err(LiveError::engine(format!(
-        "there is no image {image}, and it cannot be fetched ({why}): fetch it where there is a \
-         network (docker pull {image}; docker save, docker load), or name one that is there with \
-         {option}"
+        "there is no image {image}, and it cannot be fetched ({why}): {remedy}, or name one that \
+         is there with {option}"
     )))
+}
+
+/// Says what to do after a failed pull. The engine often passes the registry's answer on with the
+/// status 500, so the message counts too.
+///
+/// hashslot pulls without credentials, so a login helps only together with `docker pull`.
+fn pull_remedy(image: &str, code: Option<u16>, message: &str) -> String {
+    let message = message.to_ascii_lowercase();
+    let says = |phrases: &[&str]| phrases.iter().any(|phrase| message.contains(phrase));
+
+    if code == Some(429) || says(&["toomanyrequests", "too many requests", "rate limit"]) {
+        format!(
+            "the registry limits anonymous pulls, so run `docker login` and then `docker pull {image}`"
+        )
+    } else if matches!(code, Some(401 | 403 | 404))
+        || says(&["denied", "unauthorized", "manifest unknown", "not found"])
+    {
+        format!(
+            "check its name; if it is private, run `docker login` and then `docker pull {image}`"
+        )
+    } else if says(&["no space left"]) {
+        "make room on the engine's disk (`docker system df` shows what fills it)".to_owned()
+    } else {
+        format!("fetch it where there is a network (docker pull {image}; docker save, docker load)")
+    }
 }
 
 /// Creates an image from a tar archive of its file system, replacing any image of that name.
@@ -133,6 +158,21 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn only_a_registry_that_is_out_of_reach_brings_the_advice_to_find_a_network() {
+        for (code, message, advice) in [
+            (429, "slow down", "limits anonymous pulls"),
+            (500, "toomanyrequests: You have reached your pull rate limit", "`docker login`"),
+            (404, "manifest for redis:77 not found: manifest unknown", "check its name"),
+            (500, "pull access denied for reddis", "check its name"),
+            (500, "write /var/lib/docker/tmp/x: no space left on device", "make room"),
+            (500, "dial tcp: lookup registry.example: no such host", "there is a network"),
+        ] {
+            let remedy = pull_remedy("redis:77", Some(code), message);
+            assert!(remedy.contains(advice), "{message}: {remedy}");
+        }
+    }
 
     #[test]
     fn a_pull_counts_each_downloaded_byte_once() {

@@ -26,6 +26,7 @@ mod faults;
 mod helper;
 mod host;
 mod image;
+mod installation;
 mod link_filter;
 pub(crate) mod named;
 mod namespace;

@@ -5,6 +5,7 @@
 
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddrV4};
+use std::time::{Duration, Instant};
 
 use bollard::Docker;
 use bollard::errors::Error;
@@ -18,7 +19,7 @@ use hashslot_core::base::Addr;
 use hashslot_core::sim::directory::endpoint_of;
 use hashslot_core::sim::step::Port;
 
-use super::access::Access;
+use super::access::{Access, PUBLISH_TIMEOUT};
 use super::archive::{self, FOLDER};
 use super::container;
 use super::engine::{Docker as Engine, error_message};
@@ -29,6 +30,7 @@ pub const SERVER: &str = "redis-server";
 /// The port of the idle server in the container for clients.
 const CLIENT_PORT: u16 = 6379;
 pub const SETTINGS: &str = "redis.conf";
+const POLL: Duration = Duration::from_millis(20);
 
 /// The configuration file and command-line flags of a server.
 pub struct StartConfig {
@@ -168,16 +170,7 @@ impl ContainerFactory {
             Access::Tunnel(entrance) => return entrance.open(addr).await,
             Access::Published(at) => *at,
         };
-        let port = addr.port();
-        let unknown =
-            || LiveError::engine(format!("the engine does not report where it publishes {port}"));
-        let seen = self.api.inspect_container(holder, None::<InspectContainerOptions>).await;
-        let seen = seen.map_err(|error| LiveError::engine(error_message(&error)))?;
-        let ports = seen.network_settings.and_then(|settings| settings.ports);
-        let bindings = ports.and_then(|mut ports| ports.remove(&exposed(port))).flatten();
-        let numbers = bindings.unwrap_or_default().into_iter();
-        let number = numbers.filter_map(|one| one.host_port?.parse().ok()).next();
-        Ok(SocketAddrV4::new(at, number.ok_or_else(unknown)?))
+        Ok(SocketAddrV4::new(at, published_port(&self.api, holder, addr.port()).await?))
     }
 
     fn holder(&self, hostname: &str, addr: SocketAddrV4, args: &[&str]) -> ContainerCreateBody {
@@ -221,6 +214,33 @@ impl ContainerFactory {
     }
 }
 
+/// Returns the host's port for `port` of a container that has just started.
+///
+/// Docker Desktop can report the container as running before it has the port (moby/moby#42860).
+async fn published_port(api: &Docker, container: &str, port: u16) -> Result<u16, LiveError> {
+    let begun = Instant::now();
+    loop {
+        let seen = api.inspect_container(container, None::<InspectContainerOptions>).await;
+        let seen = seen.map_err(|error| LiveError::engine(error_message(&error)))?;
+
+        let ports = seen.network_settings.and_then(|settings| settings.ports);
+        let bindings = ports.and_then(|mut ports| ports.remove(&exposed(port))).flatten();
+        let mut numbers =
+            bindings.into_iter().flatten().filter_map(|one| one.host_port?.parse().ok());
+        if let Some(number) = numbers.find(|&number| number != 0) {
+            return Ok(number);
+        }
+
+        let has_ended = seen.state.and_then(|state| state.running) == Some(false);
+        if has_ended || begun.elapsed() > PUBLISH_TIMEOUT {
+            return Err(LiveError::engine(format!(
+                "the engine does not report where it publishes {port}: restart Docker, and try again"
+            )));
+        }
+        tokio::time::sleep(POLL).await;
+    }
+}
+
 /// The settings of every container of the nodes' image. They override its entrypoint, user and
 /// working directory.
 pub fn base_body(image: &str) -> ContainerCreateBody {
@@ -257,4 +277,32 @@ fn endpoint(ip: Ipv4Addr) -> EndpointSettings {
 
 fn exposed(port: u16) -> String {
     format!("{port}/tcp")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use axum::Router;
+    use serde_json::json;
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_port_that_is_published_late_is_awaited() {
+        static REQUESTS: AtomicUsize = AtomicUsize::new(0);
+        let engine = Router::new().fallback(async || {
+            let bound = |port| json!({"7000/tcp": [{"HostPort": port}]});
+            let stages = [json!({}), json!({"7000/tcp": []}), bound("0"), bound("49153")];
+            let ports = &stages[REQUESTS.fetch_add(1, Ordering::Relaxed)];
+            json!({"State": {"Running": true}, "NetworkSettings": {"Ports": ports}}).to_string()
+        });
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let host = format!("tcp://{}", listener.local_addr().unwrap());
+        tokio::spawn(axum::serve(listener, engine).into_future());
+
+        let api = Docker::connect_with_host(&host).unwrap();
+        assert_eq!(published_port(&api, "holder", 7000).await, Ok(49153));
+    }
 }
