@@ -1,11 +1,13 @@
 // Increments counters with ioredis. Prints each reply, and at SIGTERM its current wait.
+// An argument sets the timeout for replies, in milliseconds.
 
 import { createRequire } from "node:module";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const Redis = createRequire(`${process.env.HASHSLOT_NODE_MODULES}/`)("ioredis");
 
-const cluster = new Redis.Cluster([process.env.REDIS_URL]);
+const redisOptions = process.argv[2] ? { commandTimeout: Number(process.argv[2]) } : {};
+const cluster = new Redis.Cluster([process.env.REDIS_URL], { redisOptions });
 cluster.on("error", () => {});
 let begun = performance.now();
 process.on("SIGTERM", () => {

@@ -18,13 +18,36 @@ class ErrorReply(Exception):
 
 def slot_of(key):
     tag, closed, _ = key.partition("{")[2].partition("}")
-    return binascii.crc_hqx((tag if tag and closed else key).encode(), 0) % 16384
+    is_tagged = tag and closed and MISTAKE != "wrong_slot"
+    return binascii.crc_hqx((tag if is_tagged else key).encode(), 0) % 16384
+
+
+class Stream:
+    """Reads from a socket. Unlike the result of `makefile`, it is still usable after a timeout."""
+
+    def __init__(self, connection):
+        self.connection, self.data = connection, b""
+
+    def receive(self):
+        data = self.connection.recv(65536)
+        if not data:
+            raise ConnectionError("closed")
+        self.data += data
+
+    def read(self, size):
+        while len(self.data) < size:
+            self.receive()
+        part, self.data = self.data[:size], self.data[size:]
+        return part
+
+    def readline(self):
+        while b"\n" not in self.data:
+            self.receive()
+        return self.read(self.data.index(b"\n") + 1)
 
 
 def read_reply(stream):
     line = stream.readline().decode()
-    if not line:
-        raise ConnectionError("closed")
     kind, rest = line[0], line[1:-2]
     if kind == "-":
         raise ErrorReply(*rest.split())
@@ -43,15 +66,16 @@ class Client:
     def send(self, port, *args):
         if port not in self.connections:
             connection = socket.create_connection((HOST, port), TIMEOUT)
-            self.connections[port] = connection, connection.makefile("rb")
+            self.connections[port] = connection, Stream(connection)
         connection, stream = self.connections[port]
         command = f"*{len(args)}\r\n" + "".join(f"${len(arg)}\r\n{arg}\r\n" for arg in args)
         try:
             connection.sendall(command.encode())
             return read_reply(stream)
-        except OSError:
-            for end in self.connections.pop(port):
-                end.close()
+        except OSError as error:
+            mistake = "stale_replies" if isinstance(error, TimeoutError) else "no_reconnect"
+            if MISTAKE != mistake:
+                self.connections.pop(port)[0].close()
             raise
 
     def refresh(self, failed=None):
@@ -80,7 +104,7 @@ class Client:
                     if not asking or MISTAKE == "ask_kept_in_map":
                         self.owners[slot] = port
                     continue
-                if code not in ("TRYAGAIN", "CLUSTERDOWN", "LOADING"):
+                if code not in ("TRYAGAIN", "CLUSTERDOWN", "LOADING") or MISTAKE == "no_retry":
                     raise
             except OSError:
                 if MISTAKE != "no_refresh":

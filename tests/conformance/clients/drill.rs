@@ -88,6 +88,10 @@ fn each_planted_mistake_is_named_and_only_certain_ones_fail() {
         ("blind_retry", "--only=lost-reply", 0),
         ("blind_retry", "--only=lost-reply --strict", 1),
         ("cross_slot", "--only=failover", 1),
+        ("wrong_slot", "--only=failover", 1),
+        ("no_retry", "--only=tryagain", 0),
+        ("stale_replies", "--only=unreachable", 0),
+        ("stale_replies", "--only=unreachable --strict", 1),
     ];
     hashslot::parallel::map(&cases, 4, |&(mistake, options, exit_code)| {
         let options: Vec<&str> = options.split(' ').collect();
@@ -97,6 +101,31 @@ fn each_planted_mistake_is_named_and_only_certain_ones_fail() {
             assert_eq!(kinds(outcome), [mistake], "{outcome:#?}");
         }
     });
+}
+
+#[test]
+fn a_client_that_keeps_a_broken_connection_is_told_to_reconnect() {
+    let Some(drill) = handwritten(Some("no_reconnect"), &["--only=restart,lost-reply"]) else {
+        return;
+    };
+    for outcome in &drill.situations {
+        let problem = outcome.problem.as_ref().unwrap_or_else(|| panic!("{outcome:#?}"));
+        assert!(
+            problem.kind == "stays_out" && problem.message.contains("never reconnected"),
+            "{outcome:#?}"
+        );
+    }
+}
+
+#[test]
+fn a_library_that_discards_late_replies_may_keep_its_connection() {
+    let Some(mut node) = node() else { return };
+    node.arg(page("counters.mjs")).arg("1000");
+    let drill = Drill::run(&["--strict", "--only=unreachable"], &node).unwrap();
+
+    let log = drill.log(&drill.situations[0]).unwrap();
+    assert!(log.contains("Command timed out"), "{log}");
+    assert_eq!(drill.exit_code, Some(0), "{drill:#?}");
 }
 
 #[test]

@@ -5,6 +5,8 @@
 //! the program's output is never interpreted.
 
 mod cluster;
+mod findings;
+mod inference;
 mod orphans;
 mod problem;
 mod program;

@@ -41,6 +41,11 @@ pub enum Problem {
         owner: Port,
         timeout: SimDuration,
     },
+    /// It has not recovered, and has not connected again to a node that closed its connection.
+    NeverReconnected {
+        owner: Port,
+        timeout: SimDuration,
+    },
     /// Its commands cannot meet the situation. The text says which would.
     NotReached(&'static str),
 }
@@ -58,9 +63,9 @@ impl Problem {
             Problem::IgnoresAsk => ("ignores_ask", Verdict::Failed),
             Problem::Waits(_) => ("waits", Verdict::Warning),
             Problem::FailsWithoutFault => ("fails_without_fault", Verdict::Failed),
-            Problem::StaysOut { .. } | Problem::ScriptNotLoaded(_) => {
-                ("stays_out", Verdict::Failed)
-            }
+            Problem::StaysOut { .. }
+            | Problem::NeverReconnected { .. }
+            | Problem::ScriptNotLoaded(_) => ("stays_out", Verdict::Failed),
             Problem::NotReached(_) => ("not_reached", Verdict::Skipped),
         }
     }
@@ -127,6 +132,12 @@ impl fmt::Display for Problem {
                 "The program did not recover: {owner} served none of its requests within \
                  --recovery-timeout {timeout}. Remember all nodes of CLUSTER SLOTS, not only the \
                  first address, and after an error reload the map from any that answers."
+            ),
+            Problem::NeverReconnected { owner, timeout } => write!(
+                f,
+                "The program did not recover: its connection to {owner} broke, and it never \
+                 reconnected within --recovery-timeout {timeout}, although {owner} still has its \
+                 slots. After an error on a connection, discard it and open a new one."
             ),
             Problem::NotReached(need) => {
                 write!(f, "The program did not meet this situation. To test it, {need}.")

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use hashslot::terminal::sanitize;
 use hashslot_core::{Time, World};
-use hashslot_sim::requests::{MistakeKind, Refusal, Scope};
-use hashslot_view::clients;
+use hashslot_sim::requests::{Refusal, Scope};
 use serde::{Serialize, Serializer};
 
+use super::findings::{self, Finding};
+use super::inference::InferredMistake;
 use super::problem::Problem;
 use super::situations::Situation;
 
@@ -99,18 +100,6 @@ fn by_name<S: Serializer>(counts: &BTreeMap<Refusal, u64>, out: S) -> Result<S::
 }
 
 #[derive(Serialize)]
-pub struct Finding {
-    pub kind: &'static str,
-    pub is_certain: bool,
-    pub count: u64,
-    pub title: String,
-    pub evidence: String,
-    pub examples: Vec<String>,
-    pub advice: String,
-    pub answer: String,
-}
-
-#[derive(Serialize)]
 pub struct ProblemReport {
     pub kind: &'static str,
     pub message: String,
@@ -119,7 +108,12 @@ pub struct ProblemReport {
 }
 
 impl Outcome {
-    pub fn new(situation: &Situation, world: &World, timeline: Timeline) -> Outcome {
+    pub fn new(
+        situation: &Situation,
+        world: &World,
+        timeline: Timeline,
+        inferred: &[InferredMistake],
+    ) -> Outcome {
         let counts = world.requests().counts(Scope::Real);
         let between = |from: Option<Time>, to: Option<Time>| Some(to?.since(from?).millis());
         Outcome {
@@ -135,7 +129,7 @@ impl Outcome {
             lost: counts.lost,
             unknown: counts.unknown,
             done_twice: counts.done_twice,
-            findings: findings(world),
+            findings: findings::all(world, inferred),
             problem: None,
             session: None,
             is_fatal: timeline.fault.is_none(),
@@ -160,30 +154,6 @@ impl Outcome {
             self.verdict = self.verdict.max(if fails { Verdict::Failed } else { Verdict::Warning });
         }
     }
-}
-
-/// One finding for each kind of mistake, whichever of the program's connections made it.
-fn findings(world: &World) -> Vec<Finding> {
-    let mut mistakes = world.requests().mistakes(world.now());
-    mistakes.sort_by_key(|mistake| mistake.first_at);
-    let finding = |kind: MistakeKind| {
-        let mut all = mistakes.iter().filter(|mistake| mistake.kind == kind);
-        let mut merged = all.next()?.clone();
-        all.for_each(|later| merged.merge(later));
-
-        let worded = clients::Finding::of(&merged, world.origin());
-        Some(Finding {
-            kind: kind.name(),
-            is_certain: kind.is_certain(),
-            count: merged.count,
-            title: worded.title.english(),
-            evidence: worded.evidence.english(),
-            examples: worded.examples.iter().map(|example| example.text.english()).collect(),
-            advice: worded.advice.english(),
-            answer: worded.answer,
-        })
-    };
-    MistakeKind::ALL.into_iter().filter_map(finding).collect()
 }
 
 fn last_lines(output: &str, count: usize) -> Vec<String> {

@@ -4,16 +4,18 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
 
 use bytes::{Bytes, BytesMut};
-use hashslot_core::base::{ConnId, SlotSet};
+use hashslot_core::base::{ConnId, Digest, SlotSet};
 use hashslot_core::node::spec_of;
 use hashslot_core::sim::ExternalInput;
 use hashslot_core::sim::session::{Entry, Script};
 use hashslot_core::store::{Flags, decode_command};
 use hashslot_core::{Port, Slot, Time, slot_of_key};
-use hashslot_sim::requests::is_repeatable;
+use hashslot_sim::requests::{KeyName, is_repeatable};
 
 /// The most input that one update parses.
 const SAMPLE_BYTES: usize = 16 << 10;
+/// The most requests that are kept one by one.
+const REQUESTS_MAX: usize = 100_000;
 
 /// What it means to execute a command twice, from the least to the most harmful.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,7 +35,23 @@ pub struct SlotUse {
     pub last_at: Time,
 }
 
+/// A command with a key, as the program has sent it.
+#[derive(Clone, Copy, Debug)]
+pub struct SentRequest {
+    pub at: Time,
+    pub conn: ConnId,
+    pub node: Port,
+    /// The command's name in lower case.
+    pub command: &'static str,
+    /// Its first key.
+    pub key: KeyName,
+    pub has_several_keys: bool,
+    /// A hash of its arguments.
+    pub fingerprint: u64,
+}
+
 struct Stream {
+    conn: ConnId,
     node: Port,
     buffer: BytesMut,
     /// The most harmful effect among the commands of the last read.
@@ -45,8 +63,13 @@ pub struct Traffic {
     /// The index of the first script entry that has not been read.
     next: usize,
     streams: HashMap<ConnId, Stream>,
-    pub has_connected: bool,
+    /// The time of the latest connection to each node.
+    pub last_connected: BTreeMap<Port, Time>,
     pub has_sent_asking: bool,
+    pub has_asked_for_map: bool,
+    requests: Vec<SentRequest>,
+    /// Whether the program sends too much for `requests` to have everything.
+    has_gaps: bool,
     pub slots: BTreeMap<Slot, SlotUse>,
     /// A key of the last command that had several, all in one slot.
     pub key_of_many: Option<Bytes>,
@@ -59,15 +82,18 @@ impl Traffic {
             let Entry::Outside(at, input) = entry else { continue };
             match input {
                 ExternalInput::Open { conn, to, .. } => {
-                    self.has_connected = true;
-                    let stream = Stream { node: *to, buffer: BytesMut::new(), effect: None };
+                    self.last_connected.insert(*to, *at);
+                    let stream =
+                        Stream { conn: *conn, node: *to, buffer: BytesMut::new(), effect: None };
                     self.streams.insert(*conn, stream);
                 }
                 ExternalInput::Send { conn, bytes } => {
                     let Some(mut stream) = self.streams.remove(conn) else { continue };
-                    match budget {
-                        0 => stream.buffer.clear(),
-                        _ => self.read(&mut stream, bytes, *at),
+                    if budget == 0 {
+                        stream.buffer.clear();
+                        self.has_gaps = true;
+                    } else {
+                        self.read(&mut stream, bytes, *at);
                     }
                     budget = budget.saturating_sub(bytes.len());
                     self.streams.insert(*conn, stream);
@@ -85,7 +111,7 @@ impl Traffic {
         loop {
             match decode_command(&mut stream.buffer) {
                 Ok(Some(args)) => {
-                    stream.effect = stream.effect.max(self.count(&args, stream.node, at));
+                    stream.effect = stream.effect.max(self.count(&args, stream, at));
                 }
                 Ok(None) => return,
                 Err(_) => return stream.buffer.clear(),
@@ -94,17 +120,40 @@ impl Traffic {
     }
 
     /// Counts a command, and returns its effect if it has a key.
-    fn count(&mut self, args: &[Bytes], node: Port, at: Time) -> Option<Effect> {
+    fn count(&mut self, args: &[Bytes], stream: &Stream, at: Time) -> Option<Effect> {
+        let Stream { conn, node, .. } = *stream;
         let spec = spec_of(args).filter(|spec| args.len() >= spec.arity.unsigned_abs() as usize)?;
         self.has_sent_asking |= spec.name == "asking";
+        self.has_asked_for_map |=
+            matches!(spec.name, "cluster|slots" | "cluster|shards" | "cluster|nodes");
+
         let keys: Vec<&Bytes> = spec.keys_of(args).collect();
         let slot = slot_of_key(keys.first()?);
         if keys.iter().any(|key| slot_of_key(key) != slot) {
             return None;
         }
-        if keys.iter().any(|key| *key != keys[0]) {
+        let has_several_keys = keys.iter().any(|key| *key != keys[0]);
+        if has_several_keys {
             self.key_of_many = Some(keys[0].clone());
         }
+
+        if self.requests.len() < REQUESTS_MAX {
+            let mut digest = Digest::new();
+            args.iter().for_each(|arg| digest.bytes(arg));
+            let (command, key, fingerprint) = (spec.name, KeyName::new(keys[0]), digest.value());
+            self.requests.push(SentRequest {
+                at,
+                conn,
+                node,
+                command,
+                key,
+                has_several_keys,
+                fingerprint,
+            });
+        } else {
+            self.has_gaps = true;
+        }
+
         let effect = if spec.flags.contains(Flags::READONLY) {
             Effect::Read
         } else if is_repeatable(spec.name) {
@@ -116,6 +165,12 @@ impl Traffic {
         let known = self.slots.entry(slot).or_insert(new);
         *known = SlotUse { requests: known.requests + 1, effect: effect.max(known.effect), ..new };
         Some(effect)
+    }
+
+    /// All requests in the order of their sending. It is empty if some are unknown, since a gap
+    /// would look like a pause or a missing retry.
+    pub fn requests(&self) -> &[SentRequest] {
+        if self.has_gaps { &[] } else { &self.requests }
     }
 
     /// The effect of what a connection has sent last.

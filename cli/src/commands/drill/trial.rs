@@ -11,6 +11,7 @@ use hashslot_sim::requests::mistakes::TIMEOUT_MAX;
 use hashslot_sim::requests::{Counts, MistakeKind, Refusal, RequestRecord, Scope};
 
 use super::cluster::Cluster;
+use super::inference::{self, InferredMistake};
 use super::problem::Problem;
 use super::program::Program;
 use super::report::{Outcome, Timeline};
@@ -56,6 +57,7 @@ pub struct Trial<'a> {
     program: Program,
     pub cluster: Cluster,
     pub traffic: Traffic,
+    pub inferred: Vec<InferredMistake>,
     timeline: Timeline,
     /// Whether the healthy cluster refused requests, and served none in the slots of the fault.
     failed_before: bool,
@@ -70,9 +72,17 @@ impl Trial<'_> {
         check_cancelled(cancel)?;
         let cluster = Cluster::start(args.profile, args.first_port)?;
         let program = Program::start(&args.command, cluster.seed)?;
-        let (traffic, timeline) = Default::default();
-        let mut trial =
-            Trial { args, cancel, program, cluster, traffic, timeline, failed_before: false };
+        let (traffic, inferred, timeline) = Default::default();
+        let mut trial = Trial {
+            args,
+            cancel,
+            program,
+            cluster,
+            traffic,
+            inferred,
+            timeline,
+            failed_before: false,
+        };
         let played = trial.play(situation);
         let output = trial.program.stop();
         let problem = match played {
@@ -82,7 +92,7 @@ impl Trial<'_> {
         };
         // This snapshot is from before the stop, which would leave requests unanswered.
         let session = &trial.cluster.session;
-        let mut outcome = Outcome::new(situation, session.world(), trial.timeline);
+        let mut outcome = Outcome::new(situation, session.world(), trial.timeline, &trial.inferred);
         outcome.judge(problem, &output, args.strict);
         if let Some(folder) = &args.out {
             outcome.session = saved::save(folder, situation, session, &output)?;
@@ -113,7 +123,7 @@ impl Trial<'_> {
     fn warm_up(&mut self, shards: &[Shard]) -> Result<(), Halt> {
         let (seed, timeout) = (self.cluster.seed, self.args.recovery_timeout);
         self.expect(Problem::NeverConnected { seed, timeout }, |trial| {
-            trial.traffic.has_connected
+            !trial.traffic.last_connected.is_empty()
         })?;
         let replies = |trial: &Trial| {
             let counts = trial.counts();
@@ -121,6 +131,7 @@ impl Trial<'_> {
         };
         self.expect(Problem::Idle { timeout }, |trial| replies(trial) > 0)?;
         self.wait(WARM_UP)?;
+        self.check_hashing(shards);
         let before = replies(self);
         self.expect(Problem::Idle { timeout }, |trial| replies(trial) > before)?;
         for shard in shards {
@@ -133,6 +144,21 @@ impl Trial<'_> {
             true => Err(Problem::FailsWithoutFault.into()),
             false => Ok(()),
         }
+    }
+
+    /// Looks for a wrong hash, while every slot is still where the program's map has it.
+    fn check_hashing(&mut self, shards: &[Shard]) {
+        let owner_of = |slot| Some(shards.iter().find(|shard| shard.slots.contains(slot))?.master);
+        if self.traffic.has_asked_for_map {
+            self.inferred.extend(inference::wrong_slot(self.traffic.requests(), owner_of));
+        }
+    }
+
+    /// Whether the fault has ended the program's connections to `node`, and it has opened no other.
+    fn has_abandoned(&self, node: Port) -> bool {
+        let last_connected = self.traffic.last_connected.get(&node).copied();
+        let is_old = last_connected.is_some() && last_connected < self.timeline.fault;
+        is_old && self.record().connections().all(|open| open.node != node)
     }
 
     pub fn shards(&self) -> Vec<Shard> {
@@ -149,6 +175,12 @@ impl Trial<'_> {
 
     pub fn now(&self) -> Time {
         self.cluster.world().now()
+    }
+
+    /// Returns a time that is later than every step so far. [`Trial::now`] is that of the last poll.
+    pub fn refreshed_now(&mut self) -> Result<Time, Halt> {
+        self.wait(SimDuration::ZERO)?;
+        Ok(self.now())
     }
 
     pub fn record(&self) -> &RequestRecord {
@@ -257,6 +289,7 @@ impl Trial<'_> {
                 _ if self.counts().refusals.contains_key(&Refusal::NoScript) => {
                     Problem::ScriptNotLoaded(owner)
                 }
+                _ if self.has_abandoned(owner) => Problem::NeverReconnected { owner, timeout },
                 _ => Problem::StaysOut { owner, timeout },
             },
         ))

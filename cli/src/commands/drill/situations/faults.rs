@@ -3,6 +3,7 @@
 use hashslot_core::{Condition, Port, SimDuration};
 
 use super::add_node;
+use crate::commands::drill::inference::KeptConnection;
 use crate::commands::drill::problem::Problem;
 use crate::commands::drill::traffic::Effect;
 use crate::commands::drill::trial::{Halt, Shard, Trial, disturbed};
@@ -59,7 +60,23 @@ pub fn replace(trial: &mut Trial, shard: &Shard) -> Result<(), Halt> {
 
 pub fn unreachable(trial: &mut Trial, shard: &Shard) -> Result<(), Halt> {
     trial.perform(format!("$ cut outside <-> {}", shard.master))?;
-    heal_later(trial, shard)
+    let cut_at = trial.refreshed_now()?;
+    heal_later(trial, shard)?;
+
+    let kept = KeptConnection::find(trial.traffic.requests(), shard.master, cut_at..cut_at + CUT);
+    kept.map_or(Ok(()), |kept| test_kept_connection(trial, shard.master, kept))
+}
+
+/// Delays the replies of `node`, to see whether the program still waits for them.
+fn test_kept_connection(trial: &mut Trial, node: Port, kept: KeptConnection) -> Result<(), Halt> {
+    // The replies to the commands that piled up during the cut must not look like fresh ones.
+    trial.wait(SECOND)?;
+    trial.perform(format!("$ slow {node} -> outside {}", kept.test_delay))?;
+    let since = trial.refreshed_now()?;
+    trial.wait(SECOND * 2)?;
+
+    trial.inferred.extend(kept.judge(trial.traffic.requests(), since..trial.now()));
+    trial.perform("$ heal".to_owned())
 }
 
 pub fn partition(trial: &mut Trial, shard: &Shard) -> Result<(), Halt> {

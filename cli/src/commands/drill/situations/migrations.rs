@@ -2,10 +2,11 @@
 
 use hashslot_core::base::SlotSet;
 use hashslot_core::{Port, SimDuration, slot_of_key};
-use hashslot_sim::requests::{MistakeKind, Refusal};
+use hashslot_sim::requests::{KeyName, MistakeKind, Refusal};
 
 use super::add_node;
 use crate::commands::drill::cluster::HOST;
+use crate::commands::drill::inference;
 use crate::commands::drill::problem::Problem;
 use crate::commands::drill::trial::{Halt, Shard, Trial, disturbed};
 
@@ -17,6 +18,8 @@ const MORE_OPEN_SLOTS: usize = 400;
 /// Enough time for a usual program to use each of its keys again.
 const LAP: SimDuration = SimDuration::from_secs(3);
 const TRYAGAIN_FOR: SimDuration = SimDuration::from_millis(500);
+/// How long a library may wait before its first retry.
+const BACKOFF_MAX: SimDuration = SimDuration::from_secs(3);
 
 pub fn reshard(trial: &mut Trial, shard: &Shard) -> Result<(), Halt> {
     let to = other_master(trial, shard.master)?;
@@ -79,11 +82,19 @@ pub fn tryagain(trial: &mut Trial, _: &Shard) -> Result<(), Halt> {
     let way = (from, other_master(trial, from)?);
     trial.begin_fault();
     trial.cluster.open_slot(slot, way)?;
-    trial.cluster.migrate(&[key], way)?;
+    trial.cluster.migrate(std::slice::from_ref(&key), way)?;
+    // The first refusal can come before the next poll, so the window begins before the migration.
+    let since = trial.now();
     trial.expect(no_command, |trial| trial.counts().refusals.contains_key(&Refusal::TryAgain))?;
     trial.wait(TRYAGAIN_FOR)?;
+    let window = since..trial.now();
     hand_over(trial, &SlotSet::from_iter([slot]), way)?;
-    trial.expect_served(None, way.1)
+    trial.expect_served(None, way.1)?;
+
+    trial.wait(BACKOFF_MAX)?;
+    let requests = trial.traffic.requests();
+    trial.inferred.extend(inference::no_retry(requests, KeyName::new(&key), from, window));
+    Ok(())
 }
 
 fn busiest(trial: &Trial, shard: &Shard, count: usize) -> SlotSet {

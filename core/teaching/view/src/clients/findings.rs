@@ -209,7 +209,7 @@ fn advice(kind: MistakeKind, examples: &[Example]) -> Message {
     match kind {
         MistakeKind::NoSlotMap => message!(
             "Load the slot map with CLUSTER SLOTS, send each command to the owner of its slot, \
-             and update the map after MOVED."
+             and update the map after MOVED. If you have a map, check how you compute the slot."
         ),
         MistakeKind::NoAsking => {
             message!("Send ASKING and then the command, both on the same connection.")
