@@ -27,10 +27,12 @@ pub enum Topic {
     CreatePlan,
     /// The line that follows a `yes` to that question.
     CreateAccepted,
+    /// CLUSTER RESET, as a command or in a log.
+    Reset,
 }
 
 /// The words of each topic, in lower case. The first stands for it in a transcript.
-const WORDS: [(Topic, &[&str]); 12] = [
+const WORDS: [(Topic, &[&str]); 13] = [
     (Topic::Redis, &["redis", "valkey", "cluster nodes", "cluster meet"]),
     (Topic::Cluster, &["cluster", "slot"]),
     (Topic::Sentinel, &["sentinel", "26379"]),
@@ -53,6 +55,7 @@ const WORDS: [(Topic, &[&str]); 12] = [
     (Topic::SlotBraces, &["addslots {", "delslots {"]),
     (Topic::CreatePlan, &["can i set the above"]),
     (Topic::CreateAccepted, &["nodes configuration updated"]),
+    (Topic::Reset, &["cluster reset"]),
 ];
 
 /// The topics that a text has mentioned.

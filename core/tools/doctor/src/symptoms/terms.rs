@@ -43,6 +43,10 @@ pub struct Details {
     pub times: usize,
     pub unassigned_slots: Option<u64>,
     pub failed_slots: u64,
+    /// The number of nodes that are marked as FAIL.
+    pub failed_nodes: usize,
+    /// The time from the first of those marks to the last, if it is short.
+    pub burst_ms: Option<u64>,
     /// The duration of the last fork.
     pub fork_ms: u64,
     /// The votes that a replica has got in its last election.

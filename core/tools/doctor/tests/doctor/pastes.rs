@@ -86,6 +86,12 @@ const ANSWERS: &[(&str, &str, &[&str])] = &[
     ("62-", "Outage problem-outside-clients Likely cause-behind-nat", &["cluster-announce-ip"]),
     ("63-", "Warning problem-file-refused Likely cause-other-shard-id", &["Valkey 8.1.1"]),
     ("64-", "Outage problem-file-refused Likely cause-trailing-comment", &["line of its own"]),
+    (
+        "65-",
+        "Warning problem-several-failed Likely cause-competing-elections",
+        &["4 nodes", "579 ms"],
+    ),
+    ("66-", "Outage problem-unassigned Likely cause-reset", &["CLUSTER RESET has removed"]),
 ];
 
 fn pastes() -> Vec<(String, String)> {

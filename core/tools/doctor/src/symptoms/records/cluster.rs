@@ -103,8 +103,11 @@ records! {
         explains if effect.is_unspecific();
         follows if is_ownership(why) || is_lost_master(why);
         cause UNASSIGNED: sentence!("cause-unassigned",
-            "The cluster was never created, a master was removed with its slots, or the node has \
-             lost its nodes.conf.");
+            "The cluster was never created, a master was reset or removed with its slots, or the \
+             node has lost its nodes.conf.");
+        cause RESET: sentence!("cause-reset",
+            "CLUSTER RESET has removed the slots: a node that is reset forgets its own slots and \
+             all other nodes. CLUSTER MEET brings back the nodes, but not those slots.");
         advice UNASSIGNED: sentence!("advice-unassigned",
             "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
              then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
@@ -124,7 +127,7 @@ records! {
         follows [Alone, SeparateClusters];
         follows if is_new_id(why);
         cause ALONE: sentence!("cause-alone",
-            "It never joined a cluster, or has lost its nodes.conf.");
+            "It never joined a cluster, was reset, or has lost its nodes.conf.");
         advice ALONE: sentence!("advice-alone",
             "Run redis-cli --cluster create for a new cluster, or else add-node.");
     }

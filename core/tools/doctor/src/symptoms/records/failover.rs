@@ -103,6 +103,33 @@ records! {
             .ask(ASK_NODES);
     }
 
+    SEVERAL_FAILED {
+        problem Sentence::keyed("problem-several-failed", match details.burst_ms {
+            Some(ms) => plural!(details.failed_nodes,
+                "{count} node was marked as FAIL within {span}.",
+                "{count} nodes were marked as FAIL within {span}.", span = Arg::Millis(ms)),
+            None => plural!(details.failed_nodes,
+                "{count} node is marked as FAIL.", "{count} nodes are marked as FAIL."),
+        });
+        explains [MARKED_FAILED, NO_CONNECTION];
+        explains if effect.is_unspecific();
+        follows if is_lost_master(why) || is_lost_node(why) || is_new_id(why);
+        cause SHARED_FAULT: sentence!("cause-shared-fault",
+            "Nodes that fail together usually share a machine, a zone or a network link.");
+        cause COMPETING_ELECTIONS: sentence!("cause-competing-elections",
+            "They probably share a machine, a zone or a network link. Now the elections of their \
+             replicas compete: a master votes only once in each epoch, so some replicas are \
+             refused.");
+        advice COMPETING_ELECTIONS: sentence!("advice-competing-elections",
+            "A replica that gets too few votes tries again after four node timeouts. Check that \
+             every shard then has a master. Spread the masters, so that few can fail together.");
+        const SEVERAL_FAILED: Symptom =
+            warning(Problem::SEVERAL_FAILED, "machines-and-zones").common().ask(ASK_NODES);
+        const COMPETING_ELECTIONS: Symptom = SEVERAL_FAILED
+            .likely(Cause::COMPETING_ELECTIONS)
+            .advice(Advice::COMPETING_ELECTIONS);
+    }
+
     UNSTABLE {
         problem sentence!("problem-unstable",
             "{peer} has failed and returned several times.", peer = peer.initial());

@@ -9,8 +9,9 @@ use crate::symptoms::evidence::{Event, Events, History, Subject, number_after};
 use crate::symptoms::noun::Noun;
 use crate::symptoms::record::Cause;
 use crate::symptoms::records::{
-    CLUSTERDOWN, ELECTION, FAILOVER_PAUSE, FORCED, MANUAL, MASTER_FAILED, MINORITY, NEVER_REPLACED,
-    NEW_ID, NODE_FAILED, REPLACED, REPLACED_ALIVE, REPLACED_SLOW_DISK, SAME_ID, TOO_OLD, UNSTABLE,
+    CLUSTERDOWN, COMPETING_ELECTIONS, ELECTION, FAILOVER_PAUSE, FORCED, MANUAL, MASTER_FAILED,
+    MINORITY, NEVER_REPLACED, NEW_ID, NODE_FAILED, REPLACED, REPLACED_ALIVE, REPLACED_SLOW_DISK,
+    SAME_ID, SEVERAL_FAILED, TOO_OLD, UNSTABLE,
 };
 use crate::symptoms::sighting::Sighting;
 use crate::symptoms::symptom::ASK_NODES;
@@ -21,6 +22,8 @@ const STALL_MS_MAX: u64 = 60_000;
 const ELECTION_MS_MAX: u64 = 10_000;
 /// The number of FAIL marks from which a node counts as flapping, and not as just restarted.
 const FLAPS_MIN: usize = 3;
+/// FAIL marks within this time belong to one fault: the nodes notice it up to a ping interval apart.
+const BURST_MS_MAX: u64 = 10_000;
 
 pub fn sightings(histories: &[History]) -> Vec<Sighting> {
     let mut found = same_ids(histories);
@@ -137,13 +140,42 @@ fn failed_nodes(history: &History) -> Vec<Sighting> {
             failures.push(event);
         }
     }
+
+    // All sightings of a single node merge into one, which would hide that there are several.
+    let is_failed = |(failures, last): &&(Vec<Event>, Option<Kind>)| {
+        *last == Some(Failed) && failures.len() < FLAPS_MIN
+    };
+    let open =
+        marks.values().filter(is_failed).filter_map(|(failures, _)| failures.last().copied());
+    let several = several_failed(history, open.filter(|mark| mark.id().is_some()).collect());
+
     let sighting = |(failures, last): (Vec<Event>, Option<Kind>)| {
         let peer = history.node_in(failures.last()?);
         let symptom = if failures.len() >= FLAPS_MIN { UNSTABLE } else { NODE_FAILED };
         (peer.name.is_some() && (failures.len() >= FLAPS_MIN || last == Some(Failed)))
             .then(|| history.sighting(symptom, &failures).peer(peer))
     };
-    marks.into_values().filter_map(sighting).collect()
+    marks.into_values().filter_map(sighting).chain(several).collect()
+}
+
+/// Describes the `marks` of the nodes that are still failed, if there are several.
+fn several_failed(history: &History, mut marks: Vec<Event>) -> Option<Sighting> {
+    marks.sort_by_key(|mark| mark.at);
+    let [first, .., last] = marks[..] else { return None };
+    let burst_ms = last.ms_since(&first).filter(|&ms| ms <= BURST_MS_MAX);
+
+    let is_lost_race = |event: &&Event| event.message().contains("already voted for epoch");
+    let refusal = history.after(&first).iter().find(is_lost_race);
+    let symptom = match (burst_ms, refusal) {
+        (Some(_), Some(_)) => COMPETING_ELECTIONS,
+        (Some(_), None) => SEVERAL_FAILED.likely(Cause::SHARED_FAULT),
+        (None, _) => SEVERAL_FAILED,
+    };
+
+    let mut sighting = history.sighting(symptom, &marks).quoting(refusal.map(Event::quote));
+    sighting.details.failed_nodes = marks.len();
+    sighting.details.burst_ms = burst_ms;
+    Some(sighting)
 }
 
 /// Finds the last automatic failover that promoted this node. Manual failovers are ignored.

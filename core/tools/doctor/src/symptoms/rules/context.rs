@@ -1,11 +1,22 @@
-//! Chooses among the causes of a client's error by the surroundings that the text mentions.
+//! Chooses among the causes of a symptom by the surroundings that the text mentions.
 
 use crate::errors::{ClientOption, ErrorKind};
 use crate::paste::Topic::{Change, Cluster, Containers, Managed, Password, Sentinel, ShortTimeout};
 use crate::paste::{Topic, Topics};
-use crate::symptoms::record::{Advice, Cause};
+use crate::symptoms::record::{Advice, Cause, Problem};
 use crate::symptoms::records::ASK_LOGIN;
 use crate::symptoms::symptom::Symptom;
+
+/// Names CLUSTER RESET as the cause of missing slots, if the text mentions that command.
+pub fn after_reset(symptom: Symptom, topics: &Topics) -> Symptom {
+    let lacks_slots = [Problem::UNASSIGNED, Problem::ALONE].contains(&symptom.problem);
+    let is_general =
+        symptom.cause.is_some_and(|(cause, _)| [Cause::UNASSIGNED, Cause::ALONE].contains(&cause));
+    if lacks_slots && is_general && topics.has(Topic::Reset) {
+        return symptom.likely(Cause::RESET);
+    }
+    symptom
+}
 
 /// Adapts the general symptom of `kind`.
 pub fn in_context(symptom: Symptom, kind: ErrorKind, topics: &Topics) -> Symptom {

@@ -43,7 +43,13 @@ pub fn sightings(evidence: &Evidence, records: &[&Record]) -> Vec<(Source, Sight
     ];
     let signs = records.iter().flat_map(|record| record.signs);
     let all = signs.map(|sign| matches(sign, evidence)).chain(detected);
-    all.flat_map(|(source, found)| found.into_iter().map(move |seen| (source, seen))).collect()
+    let mut found: Vec<(Source, Sighting)> =
+        all.flat_map(|(source, found)| found.into_iter().map(move |seen| (source, seen))).collect();
+
+    for (_, seen) in &mut found {
+        seen.symptom = context::after_reset(seen.symptom, &evidence.paste.topics);
+    }
+    found
 }
 
 fn matches(sign: &'static Sign, evidence: &Evidence) -> (Source, Vec<Sighting>) {
