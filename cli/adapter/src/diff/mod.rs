@@ -48,7 +48,7 @@ pub use not_compared::{NotCompared, Reason};
 pub use real_run::{Stage, real as play_on};
 pub use recording::{RecordedStep, Recording, Stopped};
 #[doc(hidden)]
-pub use report::{Layout, name_list};
+pub use report::Layout;
 pub use report::{Outcome, Paint, Report, TargetInfo, page};
 pub use rules::{Rule, all as all_rules};
 pub use seeds::{Simulated, report, simulate_all};

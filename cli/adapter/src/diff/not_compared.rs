@@ -10,6 +10,7 @@ use serde::Serialize;
 use super::difference::ReplyCheck;
 use super::recording::Recording;
 use super::snapshot::{SHARD_IDS, ViewKey};
+use crate::plan::Pace;
 
 /// The reason why something is not compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -31,6 +32,7 @@ pub enum Reason {
     Timing,
     LogsUnread,
     NotPlayed,
+    Fast,
 }
 
 impl Reason {
@@ -43,8 +45,7 @@ impl Reason {
             Reason::Host => "This describes the machine, or the build of the server.",
             Reason::Resources => "The simulator only estimates memory, buffers and CPU time.",
             Reason::OwnTraffic => {
-                "This also counts heartbeats, or the connections and commands with which the \
-                 replay reads the nodes."
+                "This also counts the connections and commands with which the replay reads the nodes."
             }
             Reason::NotModelled => "The simulator does not model this.",
             Reason::VariesBetweenRuns => "This varies between runs, also in the simulator.",
@@ -59,7 +60,10 @@ impl Reason {
                  compared, the time from a kill to FAIL."
             }
             Reason::LogsUnread => "Logs are compared only on Redis 7.0 nodes that hashslot starts.",
-            Reason::NotPlayed => "Real nodes cannot rewind, and have no simulated customers.",
+            Reason::NotPlayed => {
+                "Real nodes cannot rewind, or play the steps that only the simulator has."
+            }
+            Reason::Fast => "--fast has shortened the node timeout and the waits, on both sides.",
         }
     }
 }
@@ -86,7 +90,12 @@ impl NotCompared {
 }
 
 /// Lists what the comparison of `real` leaves out: first the parts of replies, in step order.
-pub(super) fn list(lesson: &Lesson, real: &Recording, check: &ReplyCheck) -> Vec<NotCompared> {
+pub(super) fn list(
+    lesson: &Lesson,
+    pace: Pace,
+    real: &Recording,
+    check: &ReplyCheck,
+) -> Vec<NotCompared> {
     if real.steps.is_empty() {
         return Vec::new();
     }
@@ -94,6 +103,12 @@ pub(super) fn list(lesson: &Lesson, real: &Recording, check: &ReplyCheck) -> Vec
     let mut all = in_replies(real, check);
     all.extend(in_views(real, &check.ignored));
     all.extend(in_lesson(lesson));
+    if pace.is_fast() {
+        all.push(NotCompared::in_whole_run(
+            "what happens only in waits of the full length",
+            Reason::Fast,
+        ));
+    }
 
     all.push(NotCompared::in_whole_run("settings and keys that no step reads", Reason::NotRead));
     all.push(NotCompared::in_whole_run("the timing within a `$ run`", Reason::Timing));

@@ -10,6 +10,7 @@ use hashslot_host::parallel;
 
 use super::difference::ReplyCheck;
 use super::masks::MaskedField;
+use super::report::remark;
 use super::simulated::{TimingVariation, simulated};
 use super::{Plan, RecordedStep, Recording, Report, SEEDS, StepResult, Stopped, differences};
 use crate::stop;
@@ -54,11 +55,10 @@ impl Simulated {
         self.reply_check().compare(index, real).differs().then_some(&first.came.printed)
     }
 
-    /// Names the parts of the real output of step `index` that are not compared.
+    /// Returns a remark on the parts of the real output of step `index` that are not compared.
     #[doc(hidden)]
-    pub fn not_compared(&self, index: usize, real: &StepResult) -> Vec<String> {
-        let skipped = self.reply_check().compare(index, real).skipped;
-        skipped.into_iter().map(|(name, _)| name).collect()
+    pub fn remark_on_omissions(&self, index: usize, real: &StepResult) -> Option<String> {
+        remark(&self.reply_check().compare(index, real).skipped)
     }
 
     /// Returns the directed paths that the steps up to `index` leave cut.

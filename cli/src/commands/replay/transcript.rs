@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of, name_list};
+use hashslot::real::diff::{Observer, Outcome, Simulated, StepResult, lines_of};
 use hashslot::real::{
     Access, CleanupPolicy, Destination, ExistingTarget, ReplayPlan, Target, stop,
 };
@@ -215,9 +215,8 @@ impl Observer for Transcript<'_> {
         if let Some(simulated) = self.simulated.differing_lines(index, result) {
             self.print_difference(&simulated);
         }
-        let omitted = self.simulated.not_compared(index, result);
-        if !omitted.is_empty() {
-            self.note(&format!("(not compared: {})", name_list(&omitted)));
+        if let Some(remark) = self.simulated.remark_on_omissions(index, result) {
+            self.note(&remark);
         }
         for remark in self.commentary.after(step, result) {
             self.note(&remark);

@@ -17,6 +17,9 @@ const THRESHOLDS: [(&str, &str, i64); 2] = [
     ("latency|", "latency-monitor-threshold", 10),
 ];
 
+/// An age is the difference of two times in whole seconds, and each of them is rounded.
+const AGE_MARGIN_S: i64 = 2;
+
 /// The simulated runs, as the reference for real replies.
 pub(in crate::diff) struct ReplyCheck<'a> {
     pub simulated: &'a [Recording],
@@ -112,9 +115,23 @@ fn compare_field(real: &MaskedField, alike: &[&MaskedValues], result: &mut Reply
 
     if simulated.is_empty() || real.check == Check::IfConstant && !is_constant {
         result.skipped.push((real.name.clone(), Reason::VariesBetweenRuns));
-    } else if !simulated.iter().any(|field| field.has_values_of(real)) {
+        return;
+    }
+
+    let is_known = match real.check {
+        Check::Near => is_near(real, &simulated),
+        _ => simulated.iter().any(|field| field.has_values_of(real)),
+    };
+    if !is_known {
         result.differing.push(real.clone());
     }
+}
+
+/// Whether each real age is within [`AGE_MARGIN_S`] of the range of the simulated ones.
+fn is_near(real: &MaskedField, simulated: &[&MaskedField]) -> bool {
+    let ages = || simulated.iter().flat_map(|field| field.numbers());
+    let (Some(low), Some(high)) = (ages().min(), ages().max()) else { return false };
+    real.numbers().all(|age| (low - AGE_MARGIN_S..=high + AGE_MARGIN_S).contains(&age))
 }
 
 /// Returns the number that a line gives to `setting`, with `$ config` or CONFIG SET.

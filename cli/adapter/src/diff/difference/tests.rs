@@ -147,6 +147,29 @@ fn an_offset_is_compared_only_if_the_simulated_runs_agree() {
 }
 
 #[test]
+fn an_age_must_be_near_the_simulated_ones() {
+    let info = |age: i64| Reply::bulk(format!("master_last_io_seconds_ago:{age}\r\n"));
+    let differs =
+        |real, simulated: [i64; 2]| judged(&["> INFO"], info(real), &simulated.map(info), &[]).0;
+    assert_eq!([0, 7, 13, 99].map(|real| differs(real, [8, 12])), [true, false, false, true]);
+    assert!(differs(-1, [0, 1]), "there is no link");
+}
+
+#[test]
+fn the_published_messages_are_compared_but_not_the_heartbeats() {
+    let info = |pings: u32, published: u32| {
+        let counters = [("ping_sent", pings), ("publish_sent", published)];
+        Reply::bulk(
+            counters
+                .map(|(name, count)| format!("cluster_stats_messages_{name}:{count}\r\n"))
+                .concat(),
+        )
+    };
+    let differs = |real| judged(&["> CLUSTER INFO"], real, &[info(10, 5)], &[]).0;
+    assert_eq!([info(99, 5), info(10, 4)].map(differs), [false, true]);
+}
+
+#[test]
 fn the_slow_log_is_excused_only_by_a_low_threshold_or_a_users_cluster() {
     let length = |setting: &str, ignored: &[&str]| {
         judged(&[setting, "> SLOWLOG LEN"], Reply::Integer(9), &[Reply::Integer(1)], ignored)

@@ -2,9 +2,9 @@
 
 use hashslot_core::store::Reply;
 
-use super::Check::{IfConstant, Never};
+use super::Check::{Exact, IfConstant, Never};
 use super::{Masker, sort, text};
-use crate::diff::not_compared::Reason::{Clock, OwnTraffic, Random, Resources, VariesBetweenRuns};
+use crate::diff::not_compared::Reason::{Clock, Random, Resources, VariesBetweenRuns};
 
 /// Sorts the lines of `CLUSTER NODES` or nodes.conf, and masks their ping and pong times.
 pub fn nodes(text: &str) -> String {
@@ -27,21 +27,29 @@ pub(super) fn node_table(masker: &mut Masker, reply: Reply) -> Reply {
 }
 
 /// Masks the message totals of `CLUSTER INFO`, and drops the counters of single types, whose
-/// presence also depends on time.
+/// presence also depends on time. Only the published messages follow from the steps alone.
 pub(super) fn info(masker: &mut Masker, reply: Reply) -> Reply {
     text(reply, |text| {
-        let mut kept = String::new();
+        let (mut kept, mut published) = (String::new(), Vec::new());
         for line in text.lines() {
             let Some(counter) = line.strip_prefix("cluster_stats_messages_") else {
                 kept.extend([line, "\n"]);
                 continue;
             };
+            if counter.starts_with("publish") {
+                published.push(counter);
+                continue;
+            }
 
-            masker.values.skip("cluster_stats_messages_*", OwnTraffic);
+            masker.values.skip("the counts of messages other than PUBLISH", VariesBetweenRuns);
             if let Some((total @ ("sent" | "received"), _)) = counter.split_once(':') {
                 kept.extend(["cluster_stats_messages_", total, "\n"]);
             }
         }
+
+        // A counter that is 0 has no line, so all of them together are one value.
+        let published = if published.is_empty() { "none".to_owned() } else { published.join(", ") };
+        masker.values.add("the counts of PUBLISH messages", &published, Exact);
         kept
     })
 }

@@ -2,7 +2,7 @@
 
 use hashslot_core::store::Reply;
 
-use super::Check::{self, Exact, IfConstant, Never};
+use super::Check::{self, Exact, IfConstant, Near, Never};
 use super::{MaskedValues, Masker, PLACEHOLDER, text};
 use crate::diff::not_compared::Reason::{Clock, Host, NotModelled, OwnTraffic, Random, Resources};
 
@@ -33,6 +33,7 @@ const IN_SHAPE: &[&str] = &[
 /// match applies.
 #[rustfmt::skip]
 const EXCEPTIONS: &[(Check, &[&str])] = &[
+    (Near, AGES),
     (IfConstant, &["*_offset", "repl_backlog_histlen", "master_replid2"]),
     (Never(Random), &["run_id", "master_replid"]),
     (Never(Host), &[
@@ -132,7 +133,7 @@ fn replica(value: &str, values: &mut MaskedValues) {
     for part in value.split(',') {
         match part.split_once('=') {
             Some(("offset", offset)) => values.add("the replicas' offsets", offset, IfConstant),
-            Some(("lag", _)) => values.skip("the replicas' lag", Clock),
+            Some(("lag", lag)) => values.add("the replicas' lag", lag, Near),
             _ => identity.push(part),
         }
     }

@@ -25,7 +25,7 @@ pub use cluster::nodes;
 pub use values::{Check, MaskedField, MaskedValues};
 
 /// Stands for a masked value.
-const PLACEHOLDER: &str = "<masked>";
+const PLACEHOLDER: &str = "...";
 /// The name of a value that is the whole reply.
 pub const WHOLE_REPLY: &str = "the reply";
 

@@ -30,7 +30,7 @@ fn a_field_of_info_is_compared_unless_it_has_a_reason() {
 fn the_replicas_in_info_are_compared_in_any_order() {
     let info = |text: &'static str| values_of("INFO", Reply::bulk(text));
     let both = info("slave0:port=1,state=online,lag=0\r\nslave1:port=2,state=online,lag=1\r\n");
-    assert_eq!(both, info("slave0:port=2,state=online,lag=0\r\nslave1:port=1,state=online,lag=0"));
+    assert_eq!(both, info("slave0:port=2,state=online,lag=1\r\nslave1:port=1,state=online,lag=0"));
     assert_ne!(both, info("slave0:port=1,state=online,lag=0\r\nslave1:port=2,state=send_bulk"));
 }
 

@@ -7,6 +7,8 @@ use crate::diff::not_compared::Reason;
 pub enum Check {
     /// It follows from the steps, so one of the simulated runs must show it.
     Exact,
+    /// It is an age in seconds, which must be within the simulated range, give or take a rounding.
+    Near,
     /// It can depend on timing or chance, so it is compared only if all simulated runs agree.
     IfConstant,
     /// Even runs that agree say nothing about a real server.
@@ -25,6 +27,11 @@ pub struct MaskedField {
 impl MaskedField {
     pub fn has_values_of(&self, other: &MaskedField) -> bool {
         self.texts == other.texts
+    }
+
+    /// Returns the values that are numbers.
+    pub fn numbers(&self) -> impl Iterator<Item = i64> {
+        self.texts.iter().filter_map(|text| text.parse().ok())
     }
 
     /// Formats the field as `name: value`.

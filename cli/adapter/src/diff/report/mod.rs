@@ -20,7 +20,7 @@ use super::recording::Recording;
 use super::snapshot::SHARD_IDS;
 use super::{Plan, RecordedStep, SEEDS, SkippedStep};
 pub use html::page;
-pub use omissions::name_list;
+pub(super) use omissions::remark;
 pub use text::{Layout, Paint};
 
 /// A description of the real target that a lesson ran on.
@@ -87,7 +87,7 @@ impl Report {
         let (explained, differences): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|one| one.is_explained);
         let check = ReplyCheck { simulated, ignored: leaves_out };
-        let not_compared = not_compared::list(plan.lesson, real, &check);
+        let not_compared = not_compared::list(plan.lesson, plan.pace, real, &check);
         let not_done: Vec<SkippedStep> = real.steps.iter().filter_map(SkippedStep::of).collect();
         let findings = match plan.pace.is_fast() {
             true => Vec::new(),

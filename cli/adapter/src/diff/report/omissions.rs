@@ -3,14 +3,29 @@
 use hashslot_host::terminal::sanitize;
 
 use super::text::Writer;
-use crate::diff::NotCompared;
+use crate::diff::masks::WHOLE_REPLY;
+use crate::diff::{NotCompared, Reason};
 
 /// The most names that are listed for one reply, unless details are requested.
 const NAMES_MAX: usize = 10;
 const BULLET: &str = "  - ";
 
+/// Returns the remark that a transcript has below a reply with these parts left out.
+pub fn remark(skipped: &[(String, Reason)]) -> Option<String> {
+    match skipped {
+        [] => None,
+        [(name, reason)] if name == WHOLE_REPLY => {
+            Some(format!("(not compared. {})", reason.sentence()))
+        }
+        _ => {
+            let names: Vec<String> = skipped.iter().map(|(name, _)| name.clone()).collect();
+            Some(format!("(not compared: {})", name_list(&names)))
+        }
+    }
+}
+
 /// Joins the names of the fields that were not compared. A long list is cut off.
-pub fn name_list(names: &[String]) -> String {
+fn name_list(names: &[String]) -> String {
     let shown = names[..names.len().min(NAMES_MAX)].join(", ");
     match names.len().saturating_sub(NAMES_MAX) {
         0 => shown,
