@@ -16,6 +16,7 @@ mod lent;
 mod lessons;
 mod link;
 mod open;
+mod plants;
 mod playable;
 mod workshop;
 mod wrong_rules;

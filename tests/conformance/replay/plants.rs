@@ -1,0 +1,171 @@
+//! Tests the comparison itself: real servers get one changed setting or reply, a *plant*, which
+//! makes the point of a lesson false. The replay must say `different`, at that line.
+//!
+//! [`super::wrong_rules`] does the reverse, and makes the simulator wrong.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
+use std::path::Path;
+use std::process::Command;
+
+use hashslot::parallel;
+use hashslot::real::ServerBinary;
+use hashslot_core::Version;
+use hashslot_core::lab::{BUILTIN_LESSONS, BUILTIN_LEVELS};
+use hashslot_tests::live::{can_partition, program, program_of};
+use hashslot_tests::retry::retry;
+use hashslot_tests::root;
+use serde_json::Value;
+
+use super::common::{command, folder, source, text};
+use super::lessons::is_selected;
+use Plant::{Reply, Setting};
+
+const CONCURRENCY: usize = 3;
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Plant {
+    /// Options for redis-server.
+    Setting(&'static str),
+    /// A command, some bytes of its reply, and their replacement.
+    Reply(&'static str, &'static str, &'static str),
+}
+
+const WAIT_SAYS_1: Plant = Reply("WAIT", ":0\r\n", ":1\r\n");
+const WAIT_SAYS_0: Plant = Reply("WAIT", ":1\r\n", ":0\r\n");
+
+/// A built-in text, a plant, and the line that must differ: the first one with this text.
+#[rustfmt::skip]
+const CASES: &[(&str, Plant, &str)] = &[
+    ("a-server-dies", Setting("--cluster-require-full-coverage no"), "solution: stop 7001"),
+    ("a-server-dies", Setting("--cluster-node-timeout 700"), "solution: stop 7001"),
+    ("lose-a-write", WAIT_SAYS_1, "solution: 7001> WAIT 1 500"),
+    ("replication", WAIT_SAYS_1, "7000> WAIT 1 500"),
+    ("replication", Reply("INFO", "state=online", "state=absent"), "7000> INFO replication"),
+    ("split-brain", WAIT_SAYS_0, "7002> WAIT 1 500"),
+    ("new-addresses", WAIT_SAYS_1, "7001> WAIT 1 500"),
+    ("data-types", Reply("SCAN", "friends:bob", "friends:ann"), "7002> SCAN 0 MATCH friends:* COUNT 100"),
+    ("pubsub-and-streams", Reply("XADD", "1-0", "9-0"), "7001> XADD jobs 1-0 order tea"),
+    ("pubsub-and-streams", Reply("CLUSTER", "publish_received:1", "publish_received:0"), "7005> CLUSTER INFO"),
+    ("caches", Reply("INFO", "keyspace_hits:1", "keyspace_hits:2"), "7000> INFO stats"),
+    ("memory", Reply("INFO", "evicted_keys:1", "evicted_keys:0"), "7000> INFO stats"),
+    ("memory", Setting("--hash-max-listpack-entries 0"), "7000> OBJECT ENCODING user:3"),
+    ("clients-in-production", Setting("--slowlog-max-len 0"), "7000> SLOWLOG LEN"),
+    ("clients-in-production", Reply("LATENCY", "command", "fsync-1"), "7000> LATENCY LATEST"),
+    ("monitoring-and-backup", Reply("INFO", "bgsave_in_progress:0", "bgsave_in_progress:1"), "7000> INFO persistence"),
+    ("troubleshooting", Reply("INFO", "io_seconds_ago:*", "io_seconds_ago:0"), "7004> INFO replication"),
+];
+
+/// Returns a replay of `lesson` in `folder`, on servers that have the plant.
+fn planted(folder: &Path, server: &ServerBinary, plant: Plant, lesson: &str) -> Command {
+    let mut replay = command(folder, lesson, &["--on", "processes"]);
+    // With --fast, the step ends before WAIT times out, and the reply belongs to a later line.
+    if plant != WAIT_SAYS_1 {
+        replay.arg("--fast");
+    }
+
+    let (preload, options) = match plant {
+        Setting(options) => ("", options),
+        Reply(name, old, new) => {
+            let code = root().join("tests/conformance/replay/plant.c");
+            let mut compiler = Command::new("cc");
+            compiler.args(["-shared", "-fPIC", "-Wall", "-Werror", "-o", "plant.so"]).arg(code);
+            assert!(compiler.current_dir(folder).status().expect("cc is installed").success());
+
+            replay.envs([("PLANT_COMMAND", name), ("PLANT_OLD", old), ("PLANT_NEW", new)]);
+            ("LD_PRELOAD=\"${0%/*}/plant.so\"", "")
+        }
+    };
+
+    // Without a configuration file, hashslot only asks for the version.
+    let script = format!(
+        "#!/bin/sh\n[ -f \"$1\" ] || exec \"$REAL_SERVER\" \"$@\"\n\
+         exec env {preload} \"$REAL_SERVER\" \"$@\" {options}\n"
+    );
+    let wrapper = folder.join("planted-server");
+    fs::write(&wrapper, script).expect("the folder is writable");
+    fs::set_permissions(&wrapper, Permissions::from_mode(0o755)).expect("it is ours");
+    replay.env("REAL_SERVER", server.path()).env("HASHSLOT_REDIS_SERVER", wrapper);
+    replay
+}
+
+/// Finds the first line with this text. Real nodes do not play the steps in comments.
+fn line_number(lesson: &str, wanted: &str) -> Option<usize> {
+    let mut is_comment = false;
+    for (index, line) in lesson.lines().enumerate() {
+        is_comment = (is_comment || line.starts_with("<!--")) && !line.ends_with("-->");
+        if line == wanted && !is_comment {
+            return Some(index + 1);
+        }
+    }
+    None
+}
+
+/// Runs a replay, and checks that its first difference is at the first line with the text `line`.
+/// A busy machine can cause an earlier difference, so a miss is retried once.
+fn differs_at(name: &str, mut replay: Command, lesson: &str, line: &str) -> Result<(), String> {
+    let number = line_number(lesson, line).expect("the lesson has the line");
+    replay.arg("--json");
+
+    retry(name, 2, || {
+        let output = replay.output().expect("the binary runs");
+        let report: Value =
+            serde_json::from_slice(&output.stdout).map_err(|_| text(&output.stderr))?;
+        let first = &report["differences"][0];
+        match report["outcome"] == "different" && first["line"] == number {
+            true => Ok(()),
+            false => Err(format!(
+                "{name}: expected line {number}, but it is {}: {first}",
+                report["outcome"]
+            )),
+        }
+    })
+}
+
+#[test]
+fn a_plant_that_falsifies_a_lesson_is_found_at_its_line() {
+    let (Some(server), true) = (program(), can_partition()) else { return };
+    let cases = Vec::from_iter(CASES.iter().enumerate());
+
+    let verdicts = parallel::map(&cases, CONCURRENCY, |&(index, &(id, plant, line))| {
+        let mut texts = BUILTIN_LEVELS.iter().chain(BUILTIN_LESSONS);
+        let lesson = texts.find(|lesson| lesson.id == id).expect("it is built in");
+        if !is_selected(lesson) {
+            return Ok(());
+        }
+        let replay = planted(&folder(&format!("plant-{index}")), &server, plant, lesson.source);
+        differs_at(&format!("{id} with {plant:?}"), replay, lesson.source, line)
+    });
+    let missed: Vec<String> = verdicts.into_iter().filter_map(Result::err).collect();
+    assert!(missed.is_empty(), "{}", missed.join("\n"));
+}
+
+/// The logs of Redis 8.8 are not compared, so only the views can show this.
+#[test]
+fn a_state_that_should_have_changed_is_found_without_the_logs() {
+    let Some(server) = program_of(Version::Redis8_8) else { return };
+    let lines = ["$ kill 7001", "$ run 10s", "$ restart 7001", "$ run 8s"];
+    let lesson = source("{ masters: 3, replicas: 0, node-timeout: 2s }", &lines);
+
+    let plant = Setting("--cluster-require-full-coverage no");
+    let replay = planted(&folder("plant-state"), &server, plant, &lesson);
+    differs_at("the state", replay, &lesson, lines[1]).unwrap();
+}
+
+#[test]
+fn the_report_shows_the_planted_field_and_names_the_masked_ones() {
+    let Some(server) = program() else { return };
+    let lines = ["7000> SET hello world", "$ run 1s", "7000> INFO replication"];
+    let lesson = source("{ masters: 3, replicas: 1, node-timeout: 2s }", &lines);
+
+    let plant = Setting("--repl-backlog-size 16384");
+    let output = planted(&folder("plant-field"), &server, plant, &lesson).output().unwrap();
+    let report = text(&output.stdout);
+    let (difference, omissions) =
+        report.split_once("Not compared").unwrap_or_else(|| panic!("{report}"));
+
+    let marked: Vec<&str> = difference.lines().filter(|line| line.contains('!')).collect();
+    assert!(matches!(marked[..], [line] if line.contains("repl_backlog_size:16384")), "{report}");
+    assert!(omissions.contains("master_replid"), "{report}");
+    assert!(text(&output.stderr).contains("(not compared: "), "the transcript says so too");
+}
