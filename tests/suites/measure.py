@@ -4,16 +4,17 @@
 
 SUITE is one of these. TREE is a copy of its source, with the tests:
 
-    redis     Redis 7.0.15; needs tclsh
-    redis-py  redis-py 8.1.0; needs pytest, pytest-asyncio and pytest-timeout in the Python that
-              runs this file
-    ioredis   ioredis 6.0.0, after `npm install` there
-    redis-rs  redis-rs 1.6.0, after `cargo test --no-run --features cluster --test test_cluster`
-              in its folder `redis`
+    redis          Redis 7.0.15, on one node; needs tclsh
+    redis-cluster  `tests/cluster` of Redis 7.0.15, on 20 nodes; needs tclsh
+    redis-py       redis-py 8.1.0; needs pytest, pytest-asyncio and pytest-timeout in the Python
+                   that runs this file
+    ioredis        ioredis 6.0.0, after `npm install` there
+    redis-rs       redis-rs 1.6.0, after
+                   `cargo test --no-run --features cluster --test test_cluster` in its folder `redis`
 
 PROGRAM is the finished `hashslot`. A part is a unit such as `unit/type/set`, or a file such as
-`tests/test_cluster.py`; without one, all parts run that fit a cluster. All need redis-server and
-redis-cli.
+`02-failover` or `tests/test_cluster.py`; without one, all parts run that fit a cluster. All need
+redis-server and redis-cli.
 """
 
 import argparse
@@ -28,7 +29,7 @@ import time
 from pathlib import Path
 from shutil import which
 
-from servers import FIRST_PORT, SIDES, empty_node, enter_own_network
+from servers import CONTROL_PORT, FIRST_PORT, SIDES, empty_nodes, enter_own_network
 
 PART_SECONDS_MAX = 1800
 
@@ -51,6 +52,14 @@ class Suite:
         return {}
 
 
+def link_program(tree: Path, name: str) -> None:
+    """Puts an installed program where the tests of Redis look for the one that they have built."""
+    link = tree / "src" / name
+    if not link.exists():
+        link.parent.mkdir(exist_ok=True)
+        link.symlink_to(which(name))
+
+
 class Redis(Suite):
     """Redis's own tests, with the flags that its CI uses for cluster mode."""
 
@@ -64,10 +73,7 @@ class Redis(Suite):
 
     def __init__(self, tree):
         super().__init__(tree)
-        cli = tree / "src/redis-cli"
-        if not cli.exists():
-            cli.parent.mkdir(exist_ok=True)
-            cli.symlink_to(which("redis-cli"))
+        link_program(tree, "redis-cli")
 
     def parts(self):
         text = (self.tree / "tests/test_helper.tcl").read_text()
@@ -77,6 +83,41 @@ class Redis(Suite):
         at = ["--host", "127.0.0.1", "--port", str(FIRST_PORT)]
         skipped = ["--skiptest", self.of_disk] if side == "hashslot" else []
         return ["./runtest", *at, *self.flags, *skipped, "--single", unit]
+
+
+class RedisCluster(Suite):
+    """Redis's own tests of failover, gossip and resharding. Each file gets new nodes."""
+
+    # Both numbers are fixed in the suite's harness.
+    first_port = 30000
+    node_count = 20
+    # The defaults of a real server, where hashslot has others.
+    settings = [
+        *("--node-timeout", "15s"),
+        *("--set", "appendfsync=everysec"),
+        *("--set", "save=3600 1 300 100 60 10000"),
+        # The harness sets this.
+        *("--set", "repl-diskless-sync-delay=0"),
+    ]
+    passed = re.compile(r"\[ok\] (.*)")
+    failed = re.compile(r"\[failed\] (.*)")
+
+    def __init__(self, tree: Path) -> None:
+        super().__init__(tree)
+        link_program(tree, "redis-cli")
+        link_program(tree, "redis-server")
+
+    def parts(self) -> list[str]:
+        return sorted(file.stem for file in (self.tree / "tests/cluster/tests").glob("*.tcl"))
+
+    def nodes(self, side: str, program: Path) -> contextlib.AbstractContextManager:
+        if side == "real":
+            return contextlib.nullcontext()
+        return empty_nodes(program, self.node_count, self.first_port, self.settings)
+
+    def command(self, name: str, side: str) -> list[str]:
+        control_port = [] if side == "real" else [str(CONTROL_PORT)]
+        return ["tclsh", str(Path(__file__).resolve().parent / "cluster.tcl"), name, *control_port]
 
 
 class RedisPy(Suite):
@@ -126,7 +167,7 @@ class RedisRs(Suite):
         return ["test_cluster"]
 
     def nodes(self, side, program):
-        return contextlib.nullcontext() if side == "real" else empty_node(program)
+        return contextlib.nullcontext() if side == "real" else empty_nodes(program)
 
     def command(self, name, _side):
         cargo = ["cargo", "test", "--offline", "--features", "cluster", "--test", name]
@@ -139,7 +180,13 @@ class RedisRs(Suite):
         return {"PATH": path if side == "real" else f"{simulated}:{path}"}
 
 
-SUITES = {"redis": Redis, "redis-py": RedisPy, "ioredis": IoRedis, "redis-rs": RedisRs}
+SUITES = {
+    "redis": Redis,
+    "redis-cluster": RedisCluster,
+    "redis-py": RedisPy,
+    "ioredis": IoRedis,
+    "redis-rs": RedisRs,
+}
 
 
 def run(suite, part, side, log):
@@ -189,7 +236,8 @@ def main():
     logs.mkdir(parents=True, exist_ok=True)
 
     sides = [options.only] if options.only else list(SIDES)
-    totals = dict.fromkeys(sides, 0)
+    all_passed = {side: [] for side in sides}
+    empty_parts = []
     print(f"{'part':<36}", *(f"{side:>9}" for side in sides), "  seconds", flush=True)
     for part in options.parts or suite.parts():
         passed, failed, seconds = {}, {}, []
@@ -198,16 +246,22 @@ def main():
             with suite.nodes(side, options.program.resolve()):
                 log = logs / f"{part.replace('/', '-')}.{side}.log"
                 passed[side], failed[side] = run(suite, part, side, log)
-            totals[side] += len(passed[side])
+            all_passed[side] += passed[side]
             seconds.append(f"{time.monotonic() - started:.0f}")
         if not any(passed.values()) and not any(failed.values()):
+            empty_parts.append(part)
             continue
         counts = (f"{len(passed[side]):>9}" for side in sides)
         print(f"{part:<36}", *counts, " ", "/".join(seconds), flush=True)
         for side in sides:
             for name in failed[side]:
                 print(f"    fails on {side}: {name}", flush=True)
-    print(f"{'all':<36}", *(f"{totals[side]:>9}" for side in sides))
+
+    print(f"{'all':<36}", *(f"{len(all_passed[side]):>9}" for side in sides))
+    # A suite can repeat the same tests to set up each file.
+    print(f"{'distinct names':<36}", *(f"{len(set(all_passed[side])):>9}" for side in sides))
+    if empty_parts:
+        print("No test ran in:", ", ".join(empty_parts))
     print(f"What the tests printed is in {logs}", file=sys.stderr)
 
 

@@ -65,11 +65,11 @@ def hashslot(program, masters, first_port=FIRST_PORT):
 
 
 @contextlib.contextmanager
-def empty_node(program):
-    """A simulated node without peers; `simulated/redis-server` starts further nodes."""
+def empty_nodes(program, count=1, first_port=FIRST_PORT, options=()):
+    """Simulated nodes that do not know each other; `simulated/redis-server` starts further ones."""
     command = [program, "serve", "--redis", "--no-open", "--no-page", "--trace", "facts", "--empty"]
-    command += ["--nodes", "1", "--first-port", str(FIRST_PORT), "--port", str(CONTROL_PORT)]
-    with started(command, FIRST_PORT):
+    command += ["--nodes", str(count), "--first-port", str(first_port), "--port", str(CONTROL_PORT)]
+    with started([*command, *options], first_port):
         yield
 
 
