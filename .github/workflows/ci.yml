@@ -1,4 +1,5 @@
-# Runs the four parts of .ci/run in parallel, for every pull request and every change of main.
+# Runs the four parts of .ci/run in parallel, for every pull request and every change of main. Two
+# further jobs try what only a hosted runner has.
 name: ci
 on:
   pull_request:
@@ -69,3 +70,16 @@ jobs:
           save-if: ${{ github.ref == 'refs/heads/main' }}
       - run: make test
       - run: make site
+  # A user's first replay: the official images, pulled from their registry, on the runner's own
+  # Docker engine. This job has not run yet, because the project's other tests have no registry.
+  official-image:
+    name: level 8 on the official image
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v7
+      - uses: Swatinem/rust-cache@v2
+        with:
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+      - run: make quick-install
+      - run: hashslot replay level-8 --on docker --details
