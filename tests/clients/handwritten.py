@@ -102,7 +102,7 @@ class Client:
                 if code in ("MOVED", "ASK"):
                     port, asking = int(error.args[2].rpartition(":")[2]), code == "ASK"
                     if not asking or MISTAKE == "ask_kept_in_map":
-                        self.owners[slot] = port
+                        self.owners[int(error.args[1])] = port
                     continue
                 if code not in ("TRYAGAIN", "CLUSTERDOWN", "LOADING") or MISTAKE == "no_retry":
                     raise

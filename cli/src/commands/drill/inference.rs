@@ -44,15 +44,15 @@ pub fn wrong_slot(
 
     // Each of the three ways to route without a map fails one of these tests: always the seed node,
     // a random node, and the node of the previous request.
-    let first_attempts = requests.windows(2).filter(|pair| pair[0].key != pair[1].key);
+    let mut first_attempts = requests.windows(2).filter(|pair| pair[0].key != pair[1].key);
     let chosen_nodes: BTreeSet<Port> = first_attempts.clone().map(|pair| pair[1].node).collect();
     let is_consistent = wrong_nodes.values().all(|nodes| nodes.len() == 1);
-    let mut deliberate = first_attempts.filter(|pair| pair[0].node != pair[1].node);
-    let request = deliberate.find(|pair| is_misrouted(&pair[1]))?[1];
-    if chosen_nodes.len() < 2 || !is_consistent {
+    let changes_nodes = first_attempts.any(|pair| pair[0].node != pair[1].node);
+    if chosen_nodes.len() < 2 || !is_consistent || !changes_nodes {
         return None;
     }
 
+    let request = *requests.iter().find(|request| is_misrouted(request))?;
     let ignores_tags = wrong_nodes.keys().all(|key| key.to_string().contains('{'));
     Some(InferredMistake::WrongSlot { request, owner: owner_of(request.key.slot())?, ignores_tags })
 }
@@ -200,7 +200,7 @@ mod tests {
             ("c", 7001),
         ]);
         assert!(matches!(untagged, Some(InferredMistake::WrongSlot { ignores_tags: true, .. })));
-        let other_crc = hashing(&[("b", 7000), ("c", 7002), ("c", 7001), ("b", 7000)]);
+        let other_crc = hashing(&[("a", 7002), ("c", 7002), ("c", 7001), ("b", 7000)]);
         assert!(matches!(other_crc, Some(InferredMistake::WrongSlot { ignores_tags: false, .. })));
 
         let seed = [("c", 7000), ("c", 7001), ("a", 7000), ("a", 7002), ("b", 7000)];

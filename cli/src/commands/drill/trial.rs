@@ -158,7 +158,9 @@ impl Trial<'_> {
     fn has_abandoned(&self, node: Port) -> bool {
         let last_connected = self.traffic.last_connected.get(&node).copied();
         let is_old = last_connected.is_some() && last_connected < self.timeline.fault;
-        is_old && self.record().connections().all(|open| open.node != node)
+        // A connection that has only fetched the map says nothing about a replica that is promoted.
+        let was_used = self.traffic.slots.values().any(|usage| usage.last_node == node);
+        is_old && was_used && self.record().connections().all(|open| open.node != node)
     }
 
     pub fn shards(&self) -> Vec<Shard> {
