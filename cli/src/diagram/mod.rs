@@ -96,7 +96,7 @@ impl Diagram {
     }
 }
 
-/// Returns the pairs of nodes that the directed `paths` connect, sorted and with the lower port first.
+/// Returns the pairs of nodes that the directed `paths` connect, sorted, lower port first.
 fn undirected(paths: impl Iterator<Item = (u16, u16)>) -> Vec<(u16, u16)> {
     let mut pairs = Vec::from_iter(paths.map(|(from, to)| (from.min(to), from.max(to))));
     pairs.sort_unstable();

@@ -45,13 +45,15 @@ impl Reason {
             Reason::Host => "This describes the machine, or the build of the server.",
             Reason::Resources => "The simulator only estimates memory, buffers and CPU time.",
             Reason::OwnTraffic => {
-                "This also counts the connections and commands with which the replay reads the nodes."
+                "This also counts the connections and commands with which the replay reads the \
+                 nodes."
             }
             Reason::NotModelled => "The simulator does not model this.",
             Reason::VariesBetweenRuns => "This varies between runs, also in the simulator.",
             Reason::UsersCluster => "This depends on your cluster's data, history or settings.",
             Reason::PrintedText => {
-                "In the text that redis-cli prints, the parts that vary cannot be told from the rest."
+                "In the text that redis-cli prints, the parts that vary cannot be told from the \
+                 rest."
             }
             Reason::Background => "A background process prints at no fixed moment.",
             Reason::NotRead => "The replay sees only replies, the nodes' views, and their logs.",

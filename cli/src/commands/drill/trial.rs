@@ -179,7 +179,7 @@ impl Trial<'_> {
         self.cluster.world().now()
     }
 
-    /// Returns a time that is later than every step so far. [`Trial::now`] is that of the last poll.
+    /// Returns a time later than every step so far. [`Trial::now`] is that of the last poll.
     pub fn refreshed_now(&mut self) -> Result<Time, Halt> {
         self.wait(SimDuration::ZERO)?;
         Ok(self.now())

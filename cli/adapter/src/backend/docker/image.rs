@@ -66,7 +66,8 @@ fn pull_remedy(image: &str, code: Option<u16>, message: &str) -> String {
 
     if code == Some(429) || says(&["toomanyrequests", "too many requests", "rate limit"]) {
         format!(
-            "the registry limits anonymous pulls, so run `docker login` and then `docker pull {image}`"
+            "the registry limits anonymous pulls, so run `docker login` and then \
+             `docker pull {image}`"
         )
     } else if matches!(code, Some(401 | 403 | 404))
         || says(&["denied", "unauthorized", "manifest unknown", "not found"])
@@ -166,7 +167,7 @@ mod tests {
             (500, "toomanyrequests: You have reached your pull rate limit", "`docker login`"),
             (404, "manifest for redis:77 not found: manifest unknown", "check its name"),
             (500, "pull access denied for reddis", "check its name"),
-            (500, "write /var/lib/docker/tmp/x: no space left on device", "make room"),
+            (500, "write GetImageBlob: no space left on device", "make room"),
             (500, "dial tcp: lookup registry.example: no such host", "there is a network"),
         ] {
             let remedy = pull_remedy("redis:77", Some(code), message);

@@ -234,7 +234,8 @@ async fn published_port(api: &Docker, container: &str, port: u16) -> Result<u16,
         let has_ended = seen.state.and_then(|state| state.running) == Some(false);
         if has_ended || begun.elapsed() > PUBLISH_TIMEOUT {
             return Err(LiveError::engine(format!(
-                "the engine does not report where it publishes {port}: restart Docker, and try again"
+                "the engine does not report where it publishes {port}: restart Docker, and try \
+                 again"
             )));
         }
         tokio::time::sleep(POLL).await;

@@ -94,7 +94,7 @@ impl ReplyCheck<'_> {
         Some(spec_of(&step.sent_command()?)?.name)
     }
 
-    /// Returns why no masked value of step `index` is comparable, if its circumstances are a reason.
+    /// Returns why no masked value of step `index` is comparable, if its context is a reason.
     fn excuse(&self, index: usize, command: &str) -> Option<Reason> {
         // The count of WAIT depends only on the replicas, which the simulated twin has too.
         if self.ignored.contains(&MASKED_VALUES_PART) && command != "wait" {

@@ -1,7 +1,7 @@
 //! Splits a reply into its shape, and the values that may differ between two correct servers.
 //!
 //! IDs, addresses and ports already match, because the adapter translates them. A mask sorts what
-//! Redis lists in hash table order, and replaces times, offsets and counters with a placeholder.
+//! Redis lists in hash table order, and replaces times, offsets and counters with a marker.
 //! Nothing else changes: texts, reply types and field order are kept.
 //!
 //! A mask never drops a value silently. It records each one with a [`Check`], which says how the
@@ -139,7 +139,7 @@ struct Masker<'a> {
 }
 
 impl Masker<'_> {
-    /// Records a value, and returns its placeholder.
+    /// Records a value, and returns its marker.
     fn take(&mut self, name: &str, value: &Reply, check: Check) -> Reply {
         self.values.add(name, &flat(value), check);
         Reply::simple(PLACEHOLDER)

@@ -22,7 +22,7 @@ const STALL_MS_MAX: u64 = 60_000;
 const ELECTION_MS_MAX: u64 = 10_000;
 /// The number of FAIL marks from which a node counts as flapping, and not as just restarted.
 const FLAPS_MIN: usize = 3;
-/// FAIL marks within this time belong to one fault: the nodes notice it up to a ping interval apart.
+/// FAIL marks within this time belong to one fault: nodes notice it up to a ping interval apart.
 const BURST_MS_MAX: u64 = 10_000;
 
 pub fn sightings(histories: &[History]) -> Vec<Sighting> {
