@@ -9,8 +9,8 @@ SUITE is one of these. TREE is a copy of its source, with the tests:
     redis-py       redis-py 8.1.0; needs pytest, pytest-asyncio and pytest-timeout in the Python
                    that runs this file
     ioredis        ioredis 6.0.0, after `npm install` there
-    redis-rs       redis-rs 1.6.0, after
-                   `cargo test --no-run --features cluster --test test_cluster` in its folder `redis`
+    redis-rs       redis-rs 1.6.0, after this in its folder `redis`:
+                   `cargo test --no-run --features cluster --test test_cluster`
 
 PROGRAM is the finished `hashslot`. A part is a unit such as `unit/type/set`, or a file such as
 `02-failover` or `tests/test_cluster.py`; without one, all parts run that fit a cluster. All need
