@@ -54,8 +54,10 @@ const CASES: &[(&str, Plant, &str)] = &[
     ("memory", Setting("--hash-max-listpack-entries 0"), "7000> OBJECT ENCODING user:3"),
     ("clients-in-production", Setting("--slowlog-max-len 0"), "7000> SLOWLOG LEN"),
     ("clients-in-production", Reply("LATENCY", "command", "fsync-1"), "7000> LATENCY LATEST"),
-    ("monitoring-and-backup", Reply("INFO", "bgsave_in_progress:0", "bgsave_in_progress:1"), "7000> INFO persistence"),
-    ("troubleshooting", Reply("INFO", "io_seconds_ago:*", "io_seconds_ago:0"), "7004> INFO replication"),
+    ("monitoring-and-backup", Reply("INFO", "bgsave_in_progress:0", "bgsave_in_progress:1"),
+        "7000> INFO persistence"),
+    ("troubleshooting", Reply("INFO", "io_seconds_ago:*", "io_seconds_ago:0"),
+        "7004> INFO replication"),
 ];
 
 /// Returns a replay of `lesson` in `folder`, on servers that have the plant.
