@@ -131,7 +131,10 @@ fn compare_field(real: &MaskedField, alike: &[&MaskedValues], result: &mut Reply
 fn is_near(real: &MaskedField, simulated: &[&MaskedField]) -> bool {
     let ages = || simulated.iter().flat_map(|field| field.numbers());
     let (Some(low), Some(high)) = (ages().min(), ages().max()) else { return false };
-    real.numbers().all(|age| (low - AGE_MARGIN_S..=high + AGE_MARGIN_S).contains(&age))
+    let allowed = low - AGE_MARGIN_S..=high + AGE_MARGIN_S;
+
+    // `all` is true of an empty iterator, which would accept an age that is not a number.
+    real.numbers().next().is_some() && real.numbers().all(|age| allowed.contains(&age))
 }
 
 /// Returns the number that a line gives to `setting`, with `$ config` or CONFIG SET.
@@ -206,5 +209,23 @@ fn printed(taken: &RecordedStep) -> String {
     match (&taken.action, &taken.came.printed[..]) {
         (Line::Step(Step::RunUntil { .. }), []) => "it came true".to_owned(),
         (_, lines) => sanitize(&shown(lines).replace("\r\n", "\n")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::diff::masks::{Check, MaskedValues};
+
+    fn age(text: &str) -> MaskedField {
+        let mut values = MaskedValues::default();
+        values.add("lag", text, Check::Near);
+        values.fields()[0].clone()
+    }
+
+    #[test]
+    fn an_age_that_is_not_a_number_is_a_difference() {
+        assert!(is_near(&age("1"), &[&age("1")]));
+        assert!(!is_near(&age("soon"), &[&age("1")]));
     }
 }
