@@ -36,7 +36,8 @@ impl<'a> Comparison<'a> {
     /// Checks the time from a kill to FAIL. A `run` of fixed length hides it: at its end, the nodes
     /// show the same state however early they have noticed.
     pub(super) fn check_detection(&self, index: usize) -> Option<Mismatch<'a>> {
-        let (earlier, taken) = (&self.real.steps[..index], &self.real.steps[index]);
+        let earlier = &self.real.steps[..index];
+        let taken = &self.real.steps[index];
         let mut since_last_wait = earlier.iter().rev().take_while(|taken| !taken.lets_time_pass());
         let follows_kill =
             since_last_wait.any(|taken| matches!(taken.action, Line::Step(Step::Kill(_))));

@@ -30,7 +30,8 @@ pub(super) fn node_table(masker: &mut Masker, reply: Reply) -> Reply {
 /// presence also depends on time. Only the published messages follow from the steps alone.
 pub(super) fn info(masker: &mut Masker, reply: Reply) -> Reply {
     text(reply, |text| {
-        let (mut kept, mut published) = (String::new(), Vec::new());
+        let mut kept = String::new();
+        let mut published = Vec::new();
         for line in text.lines() {
             let Some(counter) = line.strip_prefix("cluster_stats_messages_") else {
                 kept.extend([line, "\n"]);

@@ -63,7 +63,7 @@ pub struct Report {
     pub differences: Vec<Difference>,
     /// Differences that a rule explains.
     pub explained: Vec<Difference>,
-    /// What the verdict says nothing about.
+    /// The values and aspects that were excluded from the comparison, each with its reason.
     pub not_compared: Vec<NotCompared>,
     pub not_done: Vec<SkippedStep>,
     /// Deviations of the target from the lesson's expected output. Empty in a fast run.
