@@ -39,7 +39,7 @@ impl Play {
     pub(super) fn do_line(&mut self, text: &str) -> Result<(), Failure> {
         match self.read_typed(text)? {
             Err(refusal) => Ok(self.screen.say(&refusal.to_string())?),
-            Ok(Input::Move(what)) if self.player.lesson().is_level() => self.do_move(&what),
+            Ok(Input::Move(what)) if self.player.activity().is_on_main_run() => self.do_move(&what),
             Ok(input) => {
                 let from = self.player.session().position();
                 let lines = self.play_input(&input);

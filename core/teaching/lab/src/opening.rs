@@ -119,7 +119,7 @@ impl Lab {
         let mut workspace = Workspace::new(opened, player, at);
         workspace.player.play_to_pause();
         workspace.player.seek(at);
-        if workspace.player.lesson().is_level() {
+        if workspace.player.activity().is_on_main_run() {
             workspace.play_to_task();
         }
         self.set_workspace(workspace, note)
@@ -169,7 +169,7 @@ impl Lab {
         let note = workspace.difference(&saved, refused);
         // If the replay diverged, the saved trace position would point to a different event.
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
-        if workspace.player.lesson().is_level() {
+        if workspace.player.activity().is_on_main_run() {
             workspace.end_migration(&mut fresh.viewpoint);
             workspace.show_present();
         }

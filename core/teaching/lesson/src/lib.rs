@@ -30,7 +30,7 @@ pub mod workshop;
 pub use format::setup_of;
 pub use inspect::inspect;
 #[doc(hidden)]
-pub use player::StarCause;
+pub use player::{Activity, StarCause};
 pub use player::{Horizon, LESSON, LessonState, Pause, Player, STEP_GAP, StepRecord};
 pub use refusal::Refusal;
 pub use runner::{CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected};

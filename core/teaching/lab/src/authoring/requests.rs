@@ -13,7 +13,7 @@ use crate::builtin::find_version;
 use crate::opening::no_text;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::share_link::LabSource;
-use crate::workspace::Activity;
+use crate::workspace::Kind;
 use crate::{Lab, LabResult, ResponseKind, Workspace, nothing_open};
 
 /// The file name of a draft in a lab.
@@ -78,7 +78,7 @@ impl Lab {
         let mut workspace = Workspace::new(opened, player, at);
         workspace.player.play_to_pause();
         workspace.play_to_line(usize::MAX)?;
-        workspace.activity = Activity::Recording(Queries::default());
+        workspace.kind = Kind::Recording(Queries::default());
         Ok(self.set_workspace(workspace, None))
     }
 
@@ -164,7 +164,7 @@ impl Workspace {
     }
 
     fn recorded(&self) -> LabResult {
-        let Activity::Recording(queries) = &self.activity else {
+        let Kind::Recording(queries) = &self.kind else {
             return Err(untranslated("nothing is being recorded"));
         };
         let mut start = self.player.session().clone();

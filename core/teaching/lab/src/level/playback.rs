@@ -67,7 +67,7 @@ impl Workspace {
     fn actions_to_play(&self) -> &[Action] {
         let actions = self.actions_on_stage();
         let score = actions.iter().rev().find_map(|action| action.score.as_ref());
-        let first = match (self.unseen_actions(), score) {
+        let first = match (self.unseen_actions, score) {
             (0, Some(score)) => actions.iter().position(|action| action.rested > score.day.0),
             (0, None) => {
                 actions.iter().rposition(|action| action.span.0 <= self.cursor.at + STEP_GAP)

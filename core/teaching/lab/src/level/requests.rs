@@ -2,7 +2,7 @@
 
 use hashslot_lesson::level::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
-use hashslot_lesson::{Observation, Player, Refusal, RunnerRequest, refusal};
+use hashslot_lesson::{Activity, Observation, Player, Refusal, RunnerRequest, refusal};
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,6 @@ use crate::Workspace;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
 use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
-use crate::workspace::Activity;
 
 /// A request about a level.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +46,7 @@ impl Workspace {
                 return self.play_in_workshop(request, viewpoint);
             }
             RunRequest::Play(PlayRequest::Level(LevelRequest::Undo)) => {
-                if self.player.lesson().is_workshop() {
+                if self.player.activity() == Activity::Shell {
                     return self.undo_in_workshop(viewpoint);
                 }
                 self.player.undo()?;
@@ -135,8 +134,7 @@ impl Workspace {
         self.show_present();
         let (before, known) = (self.cursor, self.player.actions().len());
         let output = play(&mut self.player).inspect_err(|_| self.move_cursor(shown))?;
-        let unseen_actions = self.player.actions().len().saturating_sub(known);
-        self.activity = Activity::Level { unseen_actions };
+        self.unseen_actions = self.player.actions().len().saturating_sub(known);
         self.play_to_task();
         self.move_cursor(before);
         self.advance_in_level();

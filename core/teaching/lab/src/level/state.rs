@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 use super::WorkshopState;
 use crate::sandbox::hide_removed_nodes;
 use crate::sandbox::real_command::real_command;
-use crate::workspace::Activity;
 use crate::{ViewState, Workspace};
 
 /// The maximum length of `LevelState::key_slots`.
@@ -106,9 +105,11 @@ fn ran(action: &Action, is_over: bool, world: &World) -> Vec<Ran> {
 impl Workspace {
     /// Adds the state of the open level, if any, to `shown`.
     pub(crate) fn add_level(&mut self, shown: &mut ViewState) {
-        let Activity::Level { unseen_actions } = &mut self.activity else { return };
+        if !self.player.activity().is_on_main_run() {
+            return;
+        }
         if shown.is_caught_up {
-            *unseen_actions = 0;
+            self.unseen_actions = 0;
         }
         if self.player.lesson().is_workshop() {
             hide_removed_nodes(shown, self.player.guide());
@@ -148,7 +149,7 @@ impl Workspace {
     fn level_state(&self, shown: &ViewState) -> LevelState {
         let (lesson, world) = (self.player.lesson(), self.player.session().world());
         let actions = self.player.actions();
-        let (seen, unseen) = actions.split_at(actions.len().saturating_sub(self.unseen_actions()));
+        let (seen, unseen) = actions.split_at(actions.len().saturating_sub(self.unseen_actions));
         let block = unseen.first().map_or(self.player.block(), |action| action.block);
         let last = seen.last().filter(|action| action.block == block);
         let open = || vec![false; lesson.task(block).map_or(0, |task| task.wanted.len())];

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 use crate::class::Place;
 use crate::request::{LessonRequest, PlayRequest, QueryRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind};
-use crate::workspace::Activity;
+use crate::workspace::Kind;
 use crate::{Lab, Workspace, nothing_open};
 use deck::Deck;
 
@@ -127,7 +127,7 @@ impl Lab {
     fn start_presentation(&mut self, opening: Opening) -> Result<(), Refusal> {
         self.end_presentation();
         let own = self.workspace.as_ref().ok_or_else(nothing_open)?;
-        let is_plain = matches!(own.activity, Activity::Lesson | Activity::Level { .. });
+        let is_plain = matches!(own.kind, Kind::Unit) && own.player.incident_attempt().is_none();
         let fresh = (is_plain && !own.player.lesson().is_workshop())
             .then(|| self.reopened(&own.opened))
             .transpose()?

@@ -5,7 +5,7 @@ use hashslot_lesson::{Player, refusal};
 
 use crate::response::LabResult;
 use crate::share_link::{self, LabSource};
-use crate::workspace::Activity;
+use crate::workspace::Kind;
 use crate::{Lab, ViewState, Workspace};
 
 /// Returns the URL fragment of a sandbox in the state in which the lesson `source` ends.
@@ -29,7 +29,7 @@ impl Lab {
         // A link replays only the user's actions.
         workspace.actions = Default::default();
         let copied_at = workspace.cursor.at.since(workspace.origin());
-        if let Activity::Sandbox(sandbox) = &mut workspace.activity {
+        if let Kind::Sandbox(sandbox) = &mut workspace.kind {
             sandbox.copied_at = Some(copied_at);
         }
         Ok(self.set_workspace(workspace, None))

@@ -24,7 +24,7 @@ use crate::response::{LabResult, ResponseKind};
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
-use crate::workspace::Activity;
+use crate::workspace::Kind;
 use crate::{Lab, Workspace};
 pub use hashslot_lesson::STEP_GAP;
 pub(crate) use log::Log;
@@ -151,7 +151,7 @@ impl Workspace {
 
     /// Applies an edit to the shell's files and variables.
     pub(super) fn edit_shell(&mut self, edit: &Edit) -> Result<(), Refusal> {
-        let Activity::Sandbox(sandbox) = &mut self.activity else {
+        let Kind::Sandbox(sandbox) = &mut self.kind else {
             return Err(refusal!("this cannot be asked of an open lesson"));
         };
         sandbox.edits += 1;
@@ -200,7 +200,7 @@ impl Workspace {
     /// Returns the log of the current branch, brought up to date.
     fn log(&mut self) -> &Log {
         let session = self.player.session();
-        let Activity::Sandbox(sandbox) = &mut self.activity else {
+        let Kind::Sandbox(sandbox) = &mut self.kind else {
             unreachable!("only a sandbox shows a log")
         };
         sandbox.logs.resize_with(session.branches().len(), Log::default);

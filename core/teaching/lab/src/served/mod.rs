@@ -26,7 +26,7 @@ use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
-use crate::workspace::Activity;
+use crate::workspace::Kind;
 use crate::{Lab, RequestKind, Response, Workspace};
 
 /// The status of a served cluster: its clock and connections.
@@ -140,8 +140,8 @@ impl Lab {
                     workspace.renew(session.clone(), served)
                 }
                 Some(WatchState { view: WatchMode::Behind, .. }) => {
-                    workspace.activity =
-                        Activity::Served(WatchState { view: WatchMode::Behind, served, present });
+                    workspace.kind =
+                        Kind::Served(WatchState { view: WatchMode::Behind, served, present });
                 }
                 None => {}
             }
@@ -186,7 +186,7 @@ impl Lab {
         let player = Player::of_session(session.clone(), TITLE, TEXT);
         let watching = WatchState { view: WatchMode::Live, served: *served, present: at };
         let mut workspace = Workspace::new(opened, player, at);
-        workspace.activity = Activity::Served(watching);
+        workspace.kind = Kind::Served(watching);
         workspace.show_present();
         Ok(self.set_workspace(workspace, None))
     }
@@ -235,7 +235,7 @@ impl Workspace {
         let position = self.notable_since(known).or(self.cursor.position);
         self.cursor = ViewCursor { position, at: present };
         self.previous = (before.at < present && self.is_live()).then_some(before);
-        self.activity = Activity::Served(WatchState { view: WatchMode::Live, served, present });
+        self.kind = Kind::Served(WatchState { view: WatchMode::Live, served, present });
     }
 
     /// Handles a watcher's request, which is never recorded. Navigation leaves live mode.
@@ -244,7 +244,7 @@ impl Workspace {
         request: &RunRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
-        let Activity::Served(watching) = &mut self.activity else { return Err(not_watched()) };
+        let Kind::Served(watching) = &mut self.kind else { return Err(not_watched()) };
         if *request == RunRequest::Query(QueryRequest::Link) {
             return Err(refusal!(
                 "a link cannot contain a served cluster: save the run as a file instead"

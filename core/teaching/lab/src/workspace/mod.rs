@@ -1,4 +1,4 @@
-//! The open lesson or run: one timeline, and the [`Activity`] that handles its requests.
+//! The open lesson or run: one timeline, whose open block decides how a request is handled.
 //!
 //! | module | requests |
 //! |---|---|
@@ -8,11 +8,11 @@
 //! | `queries` | Why, the lists of the dock, and links |
 //! | `goal`, `incident` | the waits at a goal, and an incident that is open |
 //!
-//! Levels, the sandbox and served clusters handle their requests in their own folders.
+//! Tasks, the sandbox and served clusters handle their requests in their own folders.
 
-mod activity;
 mod goal;
 mod incident;
+mod kind;
 mod navigation;
 mod play;
 mod playback;
@@ -20,8 +20,8 @@ mod queries;
 mod typing;
 
 use hashslot_base::Time;
-use hashslot_lesson::Player;
 use hashslot_lesson::transcript::Output;
+use hashslot_lesson::{Activity, Player};
 use hashslot_message::{English, Locale, Message};
 use hashslot_view::Milestones;
 
@@ -33,17 +33,19 @@ use crate::revision::Pending;
 use crate::share_link::LabSource;
 use crate::view_state::{self, ViewCursor};
 use crate::viewpoint::Viewpoint;
-pub(crate) use activity::Activity;
+pub(crate) use kind::Kind;
 
 /// The state of the open lesson or run.
 pub(crate) struct Workspace {
     pub opened: LabSource,
-    pub activity: Activity,
+    pub kind: Kind,
     pub player: Player,
     pub reader: Reader,
     pub cursor: ViewCursor,
     /// The previously displayed point, from which messages are animated; `None` after a jump.
     pub previous: Option<ViewCursor>,
+    /// The number of the last actions in tasks whose end has not been displayed yet.
+    pub unseen_actions: usize,
     /// The milestone index of each branch.
     pub milestones: Vec<Milestones>,
     pub actions: ActionLog,
@@ -61,12 +63,13 @@ impl Workspace {
     /// Creates the state with the cursor at `at` and an empty action log.
     pub fn new(opened: LabSource, player: Player, at: Time) -> Workspace {
         Workspace {
-            activity: Activity::of(&opened, &player),
+            kind: Kind::of(&opened, &player),
             opened,
             player,
             reader: Reader::default(),
             cursor: ViewCursor { position: None, at },
             previous: None,
+            unseen_actions: 0,
             milestones: Vec::new(),
             actions: ActionLog::default(),
             pending: Pending::new(),
@@ -100,17 +103,15 @@ impl Workspace {
 
     /// Handles and records `request` without adding automatic steps, as needed to replay a link.
     pub fn handle(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        if self.watch().is_some() {
+            return self.handle_served(&request, viewpoint);
+        }
+
         let past = self.past();
-        let response = match self.activity {
-            Activity::Served(_) => return self.handle_served(&request, viewpoint),
-            Activity::Incident if self.player.open_incident().is_some() => {
-                return self.handle_in_incident(request, viewpoint);
-            }
-            Activity::Level { .. } => self.execute_in_level(&request, viewpoint)?,
-            Activity::Lesson
-            | Activity::Recording(_)
-            | Activity::Incident
-            | Activity::Sandbox(_) => self.execute(&request, viewpoint)?,
+        let response = match self.player.activity() {
+            Activity::Incident => return self.handle_in_incident(request, viewpoint),
+            Activity::Task | Activity::Shell => self.execute_in_level(&request, viewpoint)?,
+            Activity::Lesson => self.execute(&request, viewpoint)?,
         };
         if let RunRequest::Play(request) = request {
             self.actions.record(request, past);

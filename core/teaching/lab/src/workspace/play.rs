@@ -3,7 +3,7 @@
 use hashslot_lesson::{Observation, Refusal, refusal};
 use hashslot_sim::step::{Line, Step};
 
-use super::{Activity, Workspace};
+use super::{Kind, Workspace};
 use crate::request::{LessonRequest, PlayRequest};
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
@@ -42,7 +42,7 @@ impl Workspace {
             PlayRequest::Drop(branch) => {
                 self.player.delete_branch(*branch)?;
                 self.milestones.remove(*branch);
-                if let Activity::Sandbox(sandbox) = &mut self.activity {
+                if let Kind::Sandbox(sandbox) = &mut self.kind {
                     sandbox.logs.clear();
                 }
                 self.show_present();
@@ -94,7 +94,7 @@ impl Workspace {
             }
         }
         let output = self.player.execute(&line)?;
-        if let (Activity::Recording(queries), Line::Ask(_)) = (&mut self.activity, &line) {
+        if let (Kind::Recording(queries), Line::Ask(_)) = (&mut self.kind, &line) {
             queries.add(line, self.player.session().branch());
         }
         let cli_at = self.cli_at();

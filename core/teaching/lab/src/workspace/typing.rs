@@ -3,17 +3,17 @@
 //! So a link does not depend on the reader's rules, and replays without it.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::Refusal;
 use hashslot_lesson::format::Move;
 use hashslot_lesson::guide::Driver;
 use hashslot_lesson::level::Operator;
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader::Input;
+use hashslot_lesson::{Activity, Refusal};
 use hashslot_message::Message;
 use hashslot_sim::World;
 use hashslot_sim::step::{Line, Port, Step};
 
-use super::{Activity, Workspace};
+use super::{Kind, Workspace};
 use crate::level::LevelRequest;
 use crate::reader::ReadLine;
 use crate::request::{CursorRequest, PlayRequest, RunRequest, TypedLine};
@@ -37,7 +37,7 @@ struct LineDriver<'a> {
 impl Workspace {
     /// Reads a typed line, and plays what it stands for.
     pub(super) fn type_line(&mut self, line: TypedLine, viewpoint: &mut Viewpoint) -> LabResult {
-        if self.player.lesson().is_workshop() {
+        if self.player.activity() == Activity::Shell {
             return self.type_in_workshop(&line.text, viewpoint);
         }
 
@@ -78,15 +78,12 @@ impl Workspace {
         what: &Move,
         new_node: Option<Port>,
     ) -> Result<Vec<Step>, Refusal> {
-        match self.activity {
+        match self.kind {
             // Time runs by itself here, so no gesture needs to wait.
-            Activity::Sandbox(_) | Activity::Served(_) => {
+            Kind::Sandbox(_) | Kind::Served(_) => {
                 Operator::of(self.player.session().world()).with_new_node(new_node).steps_of(what)
             }
-            Activity::Lesson
-            | Activity::Recording(_)
-            | Activity::Level { .. }
-            | Activity::Incident => self.player.expand(what, new_node),
+            Kind::Unit | Kind::Recording(_) => self.player.expand(what, new_node),
         }
     }
 }
@@ -120,7 +117,7 @@ impl LineDriver<'_> {
     /// Plays a gesture as a click does: a level takes its steps as one action.
     fn play_move(&mut self, what: &Move) -> Result<(), Refusal> {
         let steps = self.workspace.steps_of(what, None)?;
-        if matches!(self.workspace.activity, Activity::Level { .. }) {
+        if self.workspace.player.activity().is_on_main_run() {
             let lines = steps.iter().map(Step::to_string).collect();
             return self.play(PlayRequest::Level(LevelRequest::Act(lines)));
         }

@@ -1,105 +1,59 @@
-//! The state that only one kind of lesson has. All kinds share the player's session and runner.
+//! The activity: what a typed line or a click means at the open block.
+//!
+//! One player plays lessons, levels, workshops and incidents. They differ only in their blocks.
 
-use hashslot_sim::session::Bookmark;
+use super::{LESSON, Player};
+use crate::format::Task;
 
-use super::Player;
-use super::challenge::Tries;
-use super::level::Snapshot;
-use crate::format::Lesson;
-use crate::incident::Attempt;
-use crate::level::Action;
-
-/// The kind of lesson that a player plays, with its state.
-pub(super) enum Activity {
-    Lesson(Box<LessonPlay>),
-    Level(Box<LevelPlay>),
-    /// A learner's incident. A test plays an incident as a lesson.
-    Incident(Box<Attempt>),
-}
-
-/// The state of a lesson with predictions and goals.
-#[derive(Clone, Default)]
-pub(super) struct LessonPlay {
-    /// The session's state at the last prediction, from which each option's `counter:` steps fork.
-    pub mark: Option<Bookmark>,
-    /// Whether the current branch is the learner's successful attempt at the most recent goal.
-    pub shows_result: bool,
-    /// The last goal that the releases up to `62058529` would have counted as reached, by block.
-    pub reached_by_released_rules: Option<usize>,
-}
-
-/// The state of a level.
-#[derive(Clone, Default)]
-pub(super) struct LevelPlay {
-    pub actions: Vec<Action>,
-    /// The player's state before each recent action, for undo.
-    pub snapshots: Vec<Snapshot>,
-    /// The learner's tries at the challenge.
-    pub tries: Tries,
-    /// Whether the next action leaves the task open, even if it meets all conditions.
-    pub holds_task: bool,
-    /// Whether Skip has found, since the last action, that the solution does not fit.
-    pub is_unfit: bool,
+/// The handler of the learner's next line or click.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activity {
+    /// A step forks a branch: an attempt at the open goal, or else a run of the learner's own.
+    Lesson,
+    /// A step is an action on the main run, after which the task is judged.
+    Task,
+    /// Like `Task`, but a line is a statement for the shell.
+    Shell,
+    /// A step probes or repairs a cluster whose state is hidden.
+    Incident,
 }
 
 impl Activity {
-    /// The state at the start of `lesson`, before an incident's faults have run.
-    pub fn of(lesson: &Lesson) -> Activity {
-        match lesson.is_level() {
-            true => Activity::Level(Box::default()),
-            false => Activity::Lesson(Box::default()),
-        }
+    /// Whether the learner acts on the main run, as in a task.
+    pub fn is_on_main_run(self) -> bool {
+        matches!(self, Activity::Task | Activity::Shell)
     }
 }
 
 impl Player {
-    /// A copy to play on, without the findings of a test; `None` for a learner's incident.
+    /// The activity at the open block.
     #[doc(hidden)]
-    pub fn copy(&self) -> Option<Player> {
-        let activity = match &self.activity {
-            Activity::Lesson(play) => Activity::Lesson(play.clone()),
-            Activity::Level(play) => Activity::Level(play.clone()),
-            Activity::Incident(_) => return None,
-        };
-        Some(Player {
-            session: self.session.clone(),
-            runner: self.runner.clone(),
-            mode: self.mode,
-            done: self.done.clone(),
-            verdicts: self.verdicts.clone(),
-            activity,
-            guide: self.guide.clone(),
-            shell_steps: self.shell_steps.clone(),
-            needless: Vec::new(),
-            hints: Vec::new(),
-            branch_labels: self.branch_labels.clone(),
-        })
-    }
+    pub fn activity(&self) -> Activity {
+        if self.open_incident().is_some() {
+            return Activity::Incident;
+        }
 
-    pub(super) fn lesson_play(&self) -> Option<&LessonPlay> {
-        if let Activity::Lesson(play) = &self.activity { Some(play) } else { None }
-    }
-
-    /// Changes the state of an ordinary lesson; does nothing in a level or an incident.
-    pub(super) fn change_lesson(&mut self, change: impl FnOnce(&mut LessonPlay)) {
-        if let Activity::Lesson(play) = &mut self.activity {
-            change(play);
+        match self.governing_task() {
+            Some(task) if task.terminal.is_some() => Activity::Shell,
+            Some(_) => Activity::Task,
+            None => Activity::Lesson,
         }
     }
 
-    pub(super) fn shows_result(&self) -> bool {
-        self.lesson_play().is_some_and(|play| play.shows_result)
-    }
+    /// The task whose rules apply at the open block.
+    fn governing_task(&self) -> Option<&Task> {
+        // The result of a goal can still be displayed when the next task opens.
+        if self.session.current() != LESSON {
+            return None;
+        }
 
-    pub(super) fn level(&self) -> Option<&LevelPlay> {
-        if let Activity::Level(level) = &self.activity { Some(level) } else { None }
-    }
-
-    /// The state of the level. The caller has found a task or an action.
-    pub(super) fn level_mut(&mut self) -> &mut LevelPlay {
-        match &mut self.activity {
-            Activity::Level(level) => level,
-            Activity::Lesson(_) | Activity::Incident(_) => unreachable!("only a level has tasks"),
+        // A level's run belongs to its tasks throughout, and so does a challenge's after its end.
+        let lesson = self.lesson();
+        match (self.task(), lesson.challenge()) {
+            (Some(task), _) => Some(task),
+            (None, Some((block, task, _))) if self.block() > block => Some(task),
+            (None, _) if lesson.is_level() => lesson.tasks().next(),
+            (None, _) => None,
         }
     }
 }

@@ -1,11 +1,22 @@
 //! The learner's branches: forking, naming, switching and deleting them.
 
 use hashslot_message::{Message, message};
+use hashslot_sim::session::Bookmark;
 
-use super::activity::Activity;
 use super::{LESSON, Player};
 use crate::format::Block;
 use crate::{Observation, Refusal, refusal};
+
+/// The state of the branches of predictions and goals.
+#[derive(Clone, Default)]
+pub(super) struct BranchState {
+    /// The session's state at the last prediction, from which each option's `counter:` steps fork.
+    pub mark: Option<Bookmark>,
+    /// Whether the current branch is the learner's successful attempt at the most recent goal.
+    pub shows_result: bool,
+    /// The last goal that the releases up to `62058529` would have counted as reached, by block.
+    pub reached_by_released_rules: Option<usize>,
+}
 
 impl Player {
     /// The name of `branch` as a message. A branch that is named after a step is not translated.
@@ -45,14 +56,14 @@ impl Player {
         if !self.session.switch(branch) {
             return Err(no_such_run(branch));
         }
-        self.change_lesson(|play| play.shows_result &= branch == before);
+        self.branches.shows_result &= branch == before;
         Ok(())
     }
 
     /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
     pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
         let is_current = branch == self.session.current();
-        self.change_lesson(|play| play.shows_result &= !is_current);
+        self.branches.shows_result &= !is_current;
         match branch {
             LESSON => Err(refusal!("the lesson's own run stays")),
             other if self.session.drop_branch(other) => Ok(()),
@@ -62,15 +73,14 @@ impl Player {
 
     /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
-        self.change_lesson(|play| play.shows_result = false);
+        self.branches.shows_result = false;
         self.session.switch(LESSON);
         self.seek_present();
     }
 
     pub(super) fn fork_at_mark(&mut self, option: usize) -> Observation {
         let name = self.name_branch(self.counter_label(option));
-        let Activity::Lesson(play) = &self.activity else { return Observation::Impossible };
-        let Some(mark) = &play.mark else { return Observation::Impossible };
+        let Some(mark) = &self.branches.mark else { return Observation::Impossible };
         self.session.fork_at(mark, name);
         Observation::Seen
     }

@@ -3,7 +3,7 @@
 use hashslot_sim::Session;
 
 use super::Player;
-use super::activity::LevelPlay;
+use super::level::TaskState;
 use crate::format::{Challenge, Move, Task, WrittenMove};
 use crate::level::{
     Action, ActionKind, ChallengeRequest, ChallengeState, DayBar, Score, StarState, close_shop,
@@ -30,7 +30,7 @@ impl Player {
         let (block, _, challenge) = self.lesson().challenge()?;
         let actions = self.actions_in(block);
         let result = actions.last()?.score.clone();
-        let LevelPlay { tries, snapshots, .. } = self.level()?;
+        let TaskState { tries, snapshots, .. } = &self.tasks;
         let shown = actions.partition_point(|action| action.span.0 <= self.session.now());
         let evidence = evidence(&self.session, &actions[..shown]);
         let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, None));
@@ -65,7 +65,7 @@ impl Player {
                 }
                 while (self.score().is_some() || !keeps_plan) && self.take_back().is_ok() {}
                 if request != Retry {
-                    self.level_mut().tries.chosen.fill(0);
+                    self.tasks.tries.chosen.fill(0);
                 }
                 self.runner.enter(block);
             }
@@ -73,7 +73,7 @@ impl Player {
                 self.check_playing(block)?;
                 let known = challenge.choices.get(choice).and_then(|one| one.options.get(option));
                 known.ok_or_else(|| refusal!("this challenge has no such option"))?;
-                self.level_mut().tries.chosen[choice] = option;
+                self.tasks.tries.chosen[choice] = option;
             }
             Finish => {
                 self.check_playing(block)?;
@@ -135,13 +135,13 @@ impl Player {
         let failures = run_hidden(&mut self.session, (challenge, &[]), &challenge.setup);
         self.session.run_for(STEP_GAP);
         let begin = Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) };
-        self.level_mut().actions.push(begin);
-        self.level_mut().snapshots.clear();
+        self.tasks.actions.push(begin);
+        self.tasks.snapshots.clear();
         if self.mode == Mode::Learn {
             // A front end would look these records up in the new trace.
             self.done.clear();
         }
-        self.level_mut().tries.chosen = vec![0; challenge.choices.len()];
+        self.tasks.tries.chosen = vec![0; challenge.choices.len()];
         self.check_conditions(block);
         Ok(())
     }
@@ -162,7 +162,7 @@ impl Player {
             None => self.session.now(),
         };
         let planned = self.session.clone();
-        let Tries { chosen, trial_without, .. } = &self.level_mut().tries;
+        let Tries { chosen, trial_without, .. } = &self.tasks.tries;
         let (chosen, trial_without) = (chosen.clone(), trial_without.clone());
         let skipped = trial_without.as_deref().unwrap_or_default();
         let (failures, faults) = run_day(&mut self.session, (challenge, &chosen), skipped);
@@ -175,7 +175,7 @@ impl Player {
             score.explain(task, &challenge.stars, (&plan, &end));
         }
         let previous = plan_of(actions);
-        let tries = &mut self.level_mut().tries;
+        let tries = &mut self.tasks.tries;
         tries.previous = previous;
         if tries.count == 0 {
             tries.first_chart.clone_from(&score.chart);
@@ -194,15 +194,17 @@ impl Player {
     /// Lets the last action end at the present.
     pub(super) fn extend_action(&mut self) -> &mut Action {
         let end = (self.session.now(), self.session.trace().len());
-        let action = self.level_mut().actions.last_mut().expect("the challenge has begun");
+        let action = self.tasks.actions.last_mut().expect("the challenge has begun");
         (action.rested, action.until) = end;
         action
     }
 
     /// Makes the best try so far the verdict on the challenge.
     pub(super) fn note_best(&mut self) {
-        let tries = self.level().map(|level| &level.tries).filter(|tries| tries.count > 0);
-        if let Some(((block, ..), tries)) = self.lesson().challenge().zip(tries) {
+        let tries = &self.tasks.tries;
+        if let Some((block, ..)) = self.lesson().challenge()
+            && tries.count > 0
+        {
             let best = u32::from(tries.best);
             let spent = (best > 0).then(|| (Challenge::STARS as u32).saturating_sub(best));
             self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent });

@@ -22,7 +22,8 @@ impl Player {
 
     /// The learner's attempt at the current goal.
     pub(super) fn attempt(&self) -> Option<Attempt<'_>> {
-        let goal = self.goal().filter(|_| !self.shows_result() && !self.is_shown_solution())?;
+        let goal =
+            self.goal().filter(|_| !self.branches.shows_result && !self.is_shown_solution())?;
         Attempt::of(&self.session, goal, LESSON)
     }
 
@@ -75,10 +76,9 @@ impl Player {
             return;
         }
 
-        let block = attempt.is_accepted_by_released_rules().then_some(self.block());
-        self.change_lesson(|play| {
-            play.reached_by_released_rules = block.or(play.reached_by_released_rules);
-        });
+        if attempt.is_accepted_by_released_rules() {
+            self.branches.reached_by_released_rules = Some(self.block());
+        }
         self.runner.answer(Observation::Reached(spent)).expect("the lesson stands at a goal");
     }
 
@@ -97,7 +97,7 @@ impl Player {
         self.play_to_pause();
         if has_reached {
             self.session.switch(branch);
-            self.change_lesson(|play| play.shows_result = true);
+            self.branches.shows_result = true;
         }
         Ok(())
     }
@@ -106,7 +106,7 @@ impl Player {
     /// can be shown without returning to the lesson's main run.
     pub(super) fn is_reading_about_result(&self) -> bool {
         let block = self.lesson().blocks.get(self.block());
-        self.shows_result()
+        self.branches.shows_result
             && block.is_none_or(|block| block.is_text() || matches!(block, Block::Quiz(_)))
     }
 }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use super::Player;
-use super::activity::Activity;
 use crate::format::Lesson;
 use crate::incident::{Attempt, IncidentRequest, IncidentState, name_the_cause};
 use crate::{Observation, Refusal, RunnerRequest, refusal};
@@ -21,7 +20,7 @@ impl Player {
         lesson.incident().ok_or_else(|| refusal!("this lesson is not an incident"))?;
         let variant = lesson.incident_with_seed(seed.into()).map_err(|_| broken())?;
         let mut player = Player::try_new(variant.into()).ok_or_else(broken)?;
-        let Activity::Incident(attempt) = &mut player.activity else { return Err(broken()) };
+        let attempt = player.incident.as_mut().ok_or_else(broken)?;
         (attempt.original, attempt.seed) = (lesson, seed);
         Ok(player)
     }
@@ -29,7 +28,7 @@ impl Player {
     /// If the lesson is an incident, runs its `fault:` steps and advances to the `incident` block.
     pub(super) fn begin_incident(&mut self) {
         let Some(attempt) = Attempt::begin(&mut self.session, self.runner.lesson()) else { return };
-        self.activity = Activity::Incident(Box::new(attempt));
+        self.incident = Some(Box::new(attempt));
         while matches!(self.next(), RunnerRequest::Show { .. }) {
             self.runner.answer(Observation::Seen).expect("prose waits only to be seen");
         }
@@ -48,7 +47,7 @@ impl Player {
     pub fn handle_incident(&mut self, request: IncidentRequest) -> Result<(), Refusal> {
         // A learner who improves a repair has read the cause already.
         let is_explained = self.next() == RunnerRequest::Done;
-        let Activity::Incident(attempt) = &mut self.activity else {
+        let Some(attempt) = &mut self.incident else {
             return Err(refusal!("this lesson is not an incident"));
         };
         match (request, attempt.is_open()) {
@@ -95,7 +94,7 @@ impl Player {
 
     #[doc(hidden)]
     pub fn incident_attempt(&self) -> Option<&Attempt> {
-        if let Activity::Incident(attempt) = &self.activity { Some(attempt) } else { None }
+        self.incident.as_deref()
     }
 
     /// The incident attempt in progress; `None` once the explanation has been revealed.

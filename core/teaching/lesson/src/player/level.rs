@@ -6,7 +6,8 @@ use hashslot_message::Message;
 use hashslot_sim::Session;
 use hashslot_sim::step::{Port, Step};
 
-use super::Player;
+use super::challenge::Tries;
+use super::{Activity, Player};
 use crate::format::{Challenge, Gesture, Measure, Move, Task};
 use crate::guide::Guide;
 use crate::judge::{StepOutcome, moved_keys};
@@ -15,6 +16,20 @@ use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, r
 
 /// The maximum number of actions in a level. Bounds undo memory and a share link's replay time.
 const ACTIONS_MAX: usize = 300;
+
+/// The learner's work on the tasks and the challenge.
+#[derive(Clone, Default)]
+pub(super) struct TaskState {
+    pub actions: Vec<Action>,
+    /// The player's state before each recent action, for undo.
+    pub snapshots: Vec<Snapshot>,
+    /// The learner's tries at the challenge.
+    pub tries: Tries,
+    /// Whether the next action leaves the task open, even if it meets all conditions.
+    pub holds_task: bool,
+    /// Whether Skip has found, since the last action, that the solution does not fit.
+    pub is_unfit: bool,
+}
 
 /// The state of a player before an action.
 #[derive(Clone)]
@@ -34,7 +49,7 @@ impl Player {
 
     #[doc(hidden)]
     pub fn actions(&self) -> &[Action] {
-        self.level().map_or(&[], |level| &level.actions)
+        &self.tasks.actions
     }
 
     /// The actions in `block`, which is the last to have any.
@@ -96,9 +111,9 @@ impl Player {
     pub(super) fn commit(&mut self, action: Action, session: Session) {
         let before = std::mem::replace(&mut self.session, session);
         let snapshot = self.snapshot_with(before);
-        self.level_mut().snapshots.push(snapshot);
-        self.level_mut().actions.push(action);
-        self.level_mut().is_unfit = false;
+        self.tasks.snapshots.push(snapshot);
+        self.tasks.actions.push(action);
+        self.tasks.is_unfit = false;
     }
 
     /// The player's state, with `session` as its run.
@@ -117,8 +132,7 @@ impl Player {
         let evidence = evidence(&self.session, self.actions_in(block));
         let wanted = self.lesson().task(block).into_iter().flat_map(|task| &task.wanted);
         let met = wanted.map(|wanted| evidence.holds(wanted)).collect();
-        let last =
-            self.level_mut().actions.last_mut().expect("a task is evaluated after an action");
+        let last = self.tasks.actions.last_mut().expect("a task is evaluated after an action");
         last.met = met;
         !last.met.contains(&false)
     }
@@ -126,7 +140,7 @@ impl Player {
     pub(super) fn choose_note(&mut self, task: &Task, block: usize) {
         let evidence = evidence(&self.session, self.actions_in(block));
         let note = task.notes.iter().position(|(when, _)| evidence.holds(when));
-        let last = self.level_mut().actions.last_mut();
+        let last = self.tasks.actions.last_mut();
         last.expect("a task is evaluated after an action").note = note;
     }
 
@@ -134,7 +148,7 @@ impl Player {
     pub(super) fn end_task_if_due(&mut self, block: usize) {
         let lesson = self.lesson().clone();
         let Some(task) = lesson.task(block) else { return };
-        let is_held = std::mem::take(&mut self.level_mut().holds_task);
+        let is_held = std::mem::take(&mut self.tasks.holds_task);
         let is_met = self.check_conditions(block) && !is_held;
 
         let actions = self.actions_in(block);
@@ -159,7 +173,7 @@ impl Player {
     ///
     /// If there is none, or the challenge counts questions.
     pub fn undo(&mut self) -> Result<(), Refusal> {
-        if self.lesson().is_workshop() {
+        if self.activity() == Activity::Shell {
             return self.undo_line().map(drop);
         }
         if self.counts_questions() {
@@ -178,10 +192,10 @@ impl Player {
     /// Like [`Player::undo`], also where a learner may not.
     #[doc(hidden)]
     pub fn take_back(&mut self) -> Result<(), Refusal> {
-        let before = self.level().is_some().then(|| self.level_mut().snapshots.pop()).flatten();
-        let before = before.ok_or_else(|| refusal!("there is nothing to undo"))?;
-        self.level_mut().actions.pop();
-        self.level_mut().is_unfit = false;
+        let before =
+            self.tasks.snapshots.pop().ok_or_else(|| refusal!("there is nothing to undo"))?;
+        self.tasks.actions.pop();
+        self.tasks.is_unfit = false;
         (self.session, self.runner, self.guide) = (before.session, before.runner, before.guide);
         (self.done, self.verdicts) = (before.done, before.verdicts);
         self.note_best();

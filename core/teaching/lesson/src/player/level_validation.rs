@@ -22,7 +22,7 @@ impl Player {
         };
         let unreachable = |line| Finding::Task { line, flaw: TaskFlaw::Unreachable };
         found.extend(task.unreachable_condition().map(unreachable));
-        self.level_mut().snapshots.clear();
+        self.tasks.snapshots.clear();
         self.runner.enter(block);
         self.runner.answer(Observation::Tried(found)).expect("the lesson stands at a task");
     }

@@ -23,6 +23,7 @@ mod released;
 mod remedies;
 mod star_trials;
 mod state;
+mod test_mode;
 mod trial;
 mod workshop;
 
@@ -35,15 +36,18 @@ use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
 
-use crate::format::{Block, Finding, Flaw, Lesson, Move, Stage};
-use crate::goal::validation as goal_validation;
+use crate::format::{Block, Finding, Lesson, Stage};
 use crate::guide::{Guide, Played};
+use crate::incident::Attempt;
 use crate::transcript::Output;
 use crate::{
     Mode, Observation, Refusal, Runner, RunnerRequest, Target, Unexpected, refusal, transcript,
 };
-use activity::Activity;
+#[doc(hidden)]
+pub use activity::Activity;
+use branches::BranchState;
 pub use horizon::Horizon;
+use level::TaskState;
 #[doc(hidden)]
 pub use star_trials::StarCause;
 pub use state::{LessonState, StepRecord};
@@ -77,7 +81,10 @@ pub struct Player {
     /// The last `Verdict`, `QuizVerdict` or `GoalVerdict` request of each block, by block index.
     /// Kept for display, since the runner discards a block's state when it moves on.
     verdicts: BTreeMap<usize, RunnerRequest>,
-    activity: Activity,
+    branches: BranchState,
+    tasks: TaskState,
+    /// The learner's attempt, if the lesson is an incident. A test plays it without one.
+    incident: Option<Box<Attempt>>,
     /// The files and variables that the shell lines so far have left.
     guide: Guide,
     /// The steps that each shell line of a `lab` block has led to, by its line number.
@@ -109,7 +116,6 @@ impl Player {
     }
 
     fn on(session: Session, lesson: Arc<Lesson>, mode: Mode) -> Player {
-        let activity = Activity::of(&lesson);
         let guide = match lesson.is_workshop() {
             true => Guide::strict(),
             false => Guide::default().keeping_timeout(),
@@ -121,7 +127,9 @@ impl Player {
             mode,
             done: Vec::new(),
             verdicts: BTreeMap::default(),
-            activity,
+            branches: BranchState::default(),
+            tasks: TaskState::default(),
+            incident: None,
             guide,
             shell_steps: BTreeMap::new(),
             needless: Vec::new(),
@@ -159,6 +167,30 @@ impl Player {
         Player::on(session, lesson.into(), Mode::Learn)
     }
 
+    /// A copy to play on, without the findings of a test; `None` for a learner's incident.
+    #[doc(hidden)]
+    pub fn copy(&self) -> Option<Player> {
+        if self.incident.is_some() {
+            return None;
+        }
+
+        Some(Player {
+            session: self.session.clone(),
+            runner: self.runner.clone(),
+            mode: self.mode,
+            done: self.done.clone(),
+            verdicts: self.verdicts.clone(),
+            branches: self.branches.clone(),
+            tasks: self.tasks.clone(),
+            incident: None,
+            guide: self.guide.clone(),
+            shell_steps: self.shell_steps.clone(),
+            needless: Vec::new(),
+            hints: Vec::new(),
+            branch_labels: self.branch_labels.clone(),
+        })
+    }
+
     /// Replaces the session with another snapshot of the same run.
     #[doc(hidden)]
     pub fn replace_session(&mut self, session: Session) {
@@ -190,76 +222,6 @@ impl Player {
         &self.done
     }
 
-    /// Plays a whole lesson in test mode and returns the finished player.
-    pub fn test(lesson: Arc<Lesson>) -> Player {
-        let mut assertions = lesson.assertions().0.into_iter().peekable();
-        let mut player = Player::in_mode(lesson, Mode::Test);
-        loop {
-            while let Some(assertion) = assertions.next_if(|next| player.has_reached(next)) {
-                if let Some(finding) = player.check(&assertion) {
-                    player.runner.add_finding(finding);
-                }
-            }
-            let ask = player.next();
-            if ask == RunnerRequest::Done {
-                return player;
-            }
-            let known = player.findings().len();
-            player.test_on(&ask);
-            player.collect_hint(&ask, known);
-        }
-    }
-
-    /// Handles one runner request in test mode.
-    pub(crate) fn test_on(&mut self, ask: &RunnerRequest) {
-        if self.play_one(ask) {
-            return;
-        }
-        if self.task().is_some() {
-            return self.test_task();
-        }
-        let flaws = match self.runner.lesson().incident() {
-            Some(incident) => Some(crate::incident::flaws(&mut self.session, incident)),
-            None => self.flaws_of_goal(),
-        };
-        let observation = flaws.map_or(Observation::Seen, Observation::Tried);
-        self.answer(observation).expect("a test waits for nobody");
-    }
-
-    /// Validates the current goal. A needless step fails no test, and a needless wait is harmless.
-    fn flaws_of_goal(&mut self) -> Option<Vec<Finding>> {
-        let goal = self.goal()?;
-        let mut flaws = goal_validation::flaws(&self.session, goal);
-        if let Some(&Finding::Goal { line, flaw: Flaw::Needless }) = flaws.last() {
-            let mut rest = goal.moves.iter().filter(|written| written.line >= line);
-            let only_waits =
-                rest.all(|it| matches!(&it.what, Move::Step(step) if step.only_waits()));
-            self.needless.extend(flaws.pop().filter(|_| !only_waits));
-        }
-        Some(flaws)
-    }
-
-    /// In a test, goes on after the current exercise without validating it.
-    pub(crate) fn pass_exercise(&mut self) {
-        let block = self.block();
-        // The next task begins where this one ends. The ordinary test reports a failure.
-        if self.task().is_some() && self.solve_task().is_ok() {
-            self.level_mut().snapshots.clear();
-        }
-        self.runner.enter(block + 1);
-    }
-
-    pub(crate) fn is_test(&self) -> bool {
-        self.mode == Mode::Test
-    }
-
-    /// Plays a whole lesson in test mode, with `seed` instead of its own.
-    pub fn test_with_seed(lesson: &Lesson, seed: u64) -> Player {
-        let mut lesson = lesson.clone();
-        lesson.front.cluster.seed = seed;
-        Player::test(lesson.into())
-    }
-
     /// Plays until the runner needs input from the learner.
     pub fn play_to_pause(&mut self) {
         loop {
@@ -282,8 +244,7 @@ impl Player {
         let observation = match ask {
             RunnerRequest::Perform { line, action } => self.perform(*line, action),
             RunnerRequest::Mark => {
-                let mark = self.session.bookmark();
-                self.change_lesson(|play| play.mark = Some(mark));
+                self.branches.mark = Some(self.session.bookmark());
                 Observation::Seen
             }
             RunnerRequest::Fork { option } => self.fork_at_mark(*option),
@@ -348,7 +309,7 @@ impl Player {
         if self.is_away() {
             return Err(refusal!("you have left the lesson's run: go back to the lesson first"));
         }
-        if !self.shows_result() {
+        if !self.branches.shows_result {
             self.back_to_lesson();
         }
         let ask = self.next();
@@ -372,11 +333,9 @@ impl Player {
     /// Executes a line typed by the learner and returns its output. A step on the lesson's main run
     /// forks a branch first.
     pub fn execute(&mut self, line: &Line) -> Result<Output, Refusal> {
-        match (&mut self.activity, line) {
-            (Activity::Incident(attempt), _) if attempt.is_open() => {
-                attempt.perform(&mut self.session, line)
-            }
-            (Activity::Level(_), Line::Step(step)) => {
+        match (self.activity(), &mut self.incident, line) {
+            (Activity::Incident, Some(attempt), _) => attempt.perform(&mut self.session, line),
+            (Activity::Task | Activity::Shell, _, Line::Step(step)) => {
                 self.act(std::slice::from_ref(step)).map(Output::from).map_err(|refusal| {
                     Refusal::with_help(message!("this step cannot run"), refusal.message())
                 })
@@ -459,7 +418,7 @@ impl Player {
             is_out_of_steps: attempt.is_some_and(|attempt| attempt.is_out_of_steps(&checks)),
             checks,
             horizon: self.horizon().map(|horizon| horizon.position),
-            shows_result: self.shows_result(),
+            shows_result: self.branches.shows_result,
             redirect_targets: self.redirect_targets(),
         }
     }

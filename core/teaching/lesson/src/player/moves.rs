@@ -23,8 +23,8 @@ impl Player {
         let world =
             if self.is_before_attempt() { session.branch().world() } else { session.world() };
         let known = self.open_incident().and(self.incident()).map(|state| state.nodes);
-        let operator = match (&self.activity, &known) {
-            (Activity::Level(_), _) => {
+        let operator = match (self.activity(), &known) {
+            (Activity::Task | Activity::Shell, _) => {
                 return self.board()?.steps_of(what).ok_or_else(|| not_offered(what));
             }
             (_, Some(known)) => Operator::in_incident(world, known),

@@ -12,7 +12,7 @@ impl Player {
     /// Whether the current goal is reached, but the releases up to `62058529` would not have
     /// counted any of the attempts.
     pub fn has_reached_goal_early(&self) -> bool {
-        let released = self.lesson_play().and_then(|play| play.reached_by_released_rules);
+        let released = self.branches.reached_by_released_rules;
         matches!(self.next(), RunnerRequest::GoalVerdict { spent: Some(_), .. })
             && released != Some(self.block())
     }
@@ -33,7 +33,7 @@ impl Player {
     /// Lets the next action leave the current task open, whatever it achieves.
     pub fn hold_task(&mut self) {
         if self.task().is_some() {
-            self.level_mut().holds_task = true;
+            self.tasks.holds_task = true;
         }
     }
 

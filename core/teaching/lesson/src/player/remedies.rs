@@ -76,7 +76,7 @@ impl Player {
 
     /// Fails where a run without a fault would count as the learner's success.
     fn check_rerun(&self) -> Result<(), Refusal> {
-        match self.has_open_goal() || self.lesson().is_level() {
+        match self.has_open_goal() || self.activity().is_on_main_run() {
             true => Err(refusal!("reach the goal first, or ask for its solution")),
             false => Ok(()),
         }

@@ -101,7 +101,7 @@ impl StarTrials<'_> {
                 Part::Fault(fault) => skipped_lines.push(fault.line),
             }
         }
-        player.level_mut().tries.trial_without = Some(skipped_lines);
+        player.tasks.tries.trial_without = Some(skipped_lines);
 
         let kept = self.plan.iter().enumerate().filter(|(at, _)| !skipped_moves.contains(at));
         let moves = self.choices.iter().chain(kept.map(|(_, what)| what));

@@ -9,7 +9,7 @@ use hashslot_sim::step::Step;
 use hashslot_sim::{Session, World};
 use hashslot_view::shortened;
 
-use super::Player;
+use super::{Activity, Player};
 use crate::format::{Move, Task, is_free_step};
 use crate::guide::{Guide, Played, Recorder};
 use crate::judge::moved_keys;
@@ -110,9 +110,9 @@ impl Player {
     }
 
     fn check_workshop(&self) -> Result<(), Refusal> {
-        match self.lesson().is_workshop() {
-            true => Ok(()),
-            false => Err(refusal!("this cannot be asked of an open lesson")),
+        match self.activity() {
+            Activity::Shell => Ok(()),
+            _ => Err(refusal!("this cannot be asked of an open lesson")),
         }
     }
 

@@ -18,7 +18,7 @@ impl Player {
         let earlier = self.actions_in(self.block());
 
         let mut from_here = self.copy_at(self.snapshot_with(self.session.clone()));
-        from_here.level_mut().actions = earlier.to_vec();
+        from_here.tasks.actions = earlier.to_vec();
         if from_here.fits_solution() {
             let note = message!("This task is skipped. Here is a solution:");
             let known = earlier.len();
@@ -26,7 +26,7 @@ impl Player {
             return Ok(());
         }
 
-        let snapshots = self.level().map_or(&[][..], |level| &level.snapshots);
+        let snapshots = &self.tasks.snapshots;
         let first = snapshots.len().checked_sub(earlier.len()).and_then(|at| snapshots.get(at));
         if let Some(mut from_start) = first.map(|first| self.copy_at(first.clone()))
             && from_start.fits_solution()
@@ -36,13 +36,13 @@ impl Player {
             return Ok(());
         }
 
-        self.level_mut().is_unfit = true;
+        self.tasks.is_unfit = true;
         Ok(())
     }
 
     /// Whether the last request was a Skip whose solution does not fit the learner's cluster.
     pub fn offers_rebuild(&self) -> bool {
-        self.level().is_some_and(|level| level.is_unfit)
+        self.tasks.is_unfit
     }
 
     /// Plays the whole workshop anew, up to the end of the current task.
