@@ -171,7 +171,7 @@ export function stageSvg(page) {
       }
     }
     // Focus rings are invisible in a still picture, and its page has its own caption.
-    copy.querySelectorAll(".ring, .stage-caption, g:empty").forEach((element) => element.remove());
+    copy.querySelectorAll(".ring, g:empty").forEach((element) => element.remove());
     return copy.outerHTML;
   });
 }

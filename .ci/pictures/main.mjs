@@ -147,6 +147,7 @@ async function levelPicture(browser, origin) {
 async function failover(browser, origin) {
   const page = await newPage(browser, { viewport: LAPTOP, ...SHARP_TEXT });
   await openLesson(page, origin, FAILOVER.lesson);
+  await page.click("#step-by-step");
   await playUntil(page, FAILOVER);
   await page.click("#why");
   await settle(page);

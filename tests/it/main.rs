@@ -10,6 +10,7 @@ mod doctor;
 mod doctor_folder;
 #[cfg(unix)]
 mod drill;
+mod every_block;
 mod exports;
 mod files;
 mod found_lessons;

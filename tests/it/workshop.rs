@@ -29,7 +29,7 @@ fn the_template_passes_and_is_played_from_a_pipe() {
         "[OK] All 16384 slots covered.",
         "Undone.",
         "Your cluster is replaced",
-        "another number than 5462",
+        "5462 is not the number",
         "5461 is right.",
         "The end",
     ];

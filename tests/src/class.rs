@@ -28,6 +28,9 @@ pub const SOLUTION: &str = "7002> SET a 1";
 /// A level: a task, a guess whose second option is right, and another task.
 pub const LEVEL: &str = include_str!("../data/cli/class-level.md");
 
+/// A lesson with every kind of block. [`SOLUTION`] reaches its goal.
+pub const EVERY_BLOCK: &str = include_str!("../data/cli/every-block.md");
+
 /// Appends a goal to a text of [`LESSON`].
 pub fn with_goal(lesson: &str) -> String {
     let goal = "Store a key.\ntools: SET\nlimit: 3\nwhen: SET answers OK";

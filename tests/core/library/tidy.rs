@@ -330,9 +330,11 @@ fn is_for_students(file: &File) -> bool {
 #[test]
 fn the_page_shows_students_only_messages() {
     /// Texts that read as English, but are never translated.
-    const VERBATIM: [&str; 6] = [
+    const VERBATIM: [&str; 7] = [
         // A type in an attribute of serde.
         "String",
+        // A media query.
+        "(max-width: 559px), (max-width: 760px) and (min-height: 521px)",
         // The output of redis-cli.
         "Could not connect",
         // A condition in the syntax of steps.

@@ -8,7 +8,7 @@ window.backRowFaults = () => {
   const turn = document.querySelector(".turn-top").dataset.turn;
   const report = (fault) => faults.push(`turn ${turn}: ${fault}`);
   const sizeOf = (element) => parseFloat(getComputedStyle(element).fontSize);
-  const caption = document.querySelector(".projector:not(.in-level) .says p");
+  const caption = document.querySelector(".projector .says p");
   const slide = document.querySelector(".slide");
 
   const question = slide?.querySelector(".poll:not(:has(.verdict)) fieldset");

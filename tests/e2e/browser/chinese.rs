@@ -27,9 +27,9 @@ async fn wait_for_language(page: &Page, selector: &str, is_chinese: bool) {
 async fn moment(page: &Page) -> Value {
     page.find("#stage .node").await;
     page.wait_until_stable().await;
-    let script = "const { block, actions } = document.querySelector('main.level').dataset;
+    let script = "const { open, actions } = document.querySelector('main.level').dataset;
         const nodes = [...document.querySelectorAll('#stage .node')];
-        return [block, actions, ...nodes.map((node) => ({ ...node.dataset }))];";
+        return [open, actions, ...nodes.map((node) => ({ ...node.dataset }))];";
     page.evaluate(script).await
 }
 
@@ -137,7 +137,7 @@ async fn an_edited_po_file_shows_without_a_build_and_a_stale_paragraph_is_marked
     server.serve(&Build::of_site().with(file, stale.as_bytes()));
     page.reload().await;
     page.wait_for_text("h2 .untranslated[lang=en]", "One server is too small").await;
-    wait_for_language(&page, ".tasks", true).await;
+    wait_for_language(&page, ".card.open", true).await;
 
     let edited = format!("{stale}{entry}msgstr \"改过的标题\"\n");
     server.serve(&Build::of_site().with(file, edited.as_bytes()));

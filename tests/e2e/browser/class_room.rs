@@ -123,9 +123,9 @@ async fn a_student_takes_her_place_back_on_a_phone_and_her_goal_is_counted() {
 
     teacher.page_down_to(".slide.task").await;
     teacher.wait_for_text("#solvers", "Goal reached: 0 of 1").await;
-    phone.find(&format!("[data-block='{PREDICTION}'] .finished.right")).await;
+    phone.find(&format!("[data-block='{PREDICTION}'] .option.right :checked")).await;
     phone.find(&format!("[data-block='{GOAL}']")).await;
-    phone.type_into("#terminal-line", &format!("{SOLUTION}\u{e007}")).await;
+    phone.enter_line(SOLUTION).await;
     teacher.wait_for_text("#solvers", "Goal reached: 1 of 1").await;
     assert_accessible(&teacher, "class-goal").await;
     assert!(server.results(&["--gradebook"]).contains("\nAnn,,,2,2,3,"));
@@ -151,7 +151,7 @@ async fn the_page_shows_no_verdict_for_a_late_vote_and_says_that_the_first_answe
     ann.wait_for_value("return !!window.release;").await;
     teacher.ask(&Request::Move(Place { is_revealed: true, ..place(PREDICTION) }));
     ann.evaluate("release(); return true;").await;
-    ann.wait_for_text(".verdict", "Redis gave the reply").await;
+    ann.wait_for_text(".verdict", "Redis answered").await;
 
     teacher.ask(&Request::SetPace(Pace::Own));
     ann.click("#lessons summary").await;

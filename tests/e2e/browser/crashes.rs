@@ -35,7 +35,7 @@ async fn a_panic_in_the_worker_is_reported_and_the_lab_goes_on_without_a_reload(
     page.settle().await;
     page.evaluate("window.isSameDocument = true;").await;
     page.evaluate(CORRUPT_REQUEST).await;
-    page.evaluate("document.querySelector('#why').click();").await;
+    page.evaluate("document.querySelector('#step-by-step').click();").await;
     assert_reported(&page, PANIC).await;
     page.wait_for_text("#says", "The simulation has stopped").await;
     page.screenshot("crash").await;

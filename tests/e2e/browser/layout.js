@@ -1,5 +1,5 @@
-// Finds what covers the text, the task or the next action. Needs clock.js.
-/* global pageClock */
+// Finds what covers the text, the task or the next action. Needs clock.js and reader.js.
+/* global pageClock, reader */
 window.layout ??= (() => {
   // Five lines of text.
   const READING_MIN_PX = 120;
@@ -26,6 +26,7 @@ window.layout ??= (() => {
   }
 
   async function click(element) {
+    reader.look();
     element.click();
     await pageClock.settleLayout();
   }
@@ -36,20 +37,16 @@ window.layout ??= (() => {
       check(!overlaps(box(part), box(column)), `.${part.classList[0]} covers the text`);
     }
     const barHeight = bar?.checkVisibility() ? box(bar).height : 0;
-    check(column.clientHeight - barHeight >= READING_MIN_PX, "the text has no room");
+    const pictureHeight = one(".in-text.pinned")?.offsetHeight ?? 0;
+    check(column.clientHeight - barHeight - pictureHeight >= READING_MIN_PX, "the text has no room");
     if (!bar?.checkVisibility()) return;
     const holds = (button) => box(button).top >= box(bar).top - 1;
     const isEdge = box(bar).width >= column.clientWidth - 1 && [...bar.children].every(holds);
     check(isEdge, `"${bar.innerText}" lies on the text`);
   }
 
-  async function readOn() {
-    for (let count = 0; count < 40 && one("#read-on")?.checkVisibility(); count += 1) {
-      checkColumn();
-      await click(one("#read-on"));
-    }
-    checkColumn();
-  }
+  const readOn = () => reader.readOn(checkColumn);
+  const findings = () => [...faults, ...reader.faults()];
 
   function checkInView(selector, name) {
     const span = (element) => `${Math.round(box(element).top)}-${Math.round(box(element).bottom)}`;
@@ -71,7 +68,6 @@ window.layout ??= (() => {
     check(controls.length <= most, `${controls.length} controls: ${names}`);
   }
 
-  // The last block with output is never folded, so each is checked at the next action.
   function checkExpected(expected) {
     const block = all(".lesson-block:has(> .transcript .step.done)").at(-1);
     if (!block?.checkVisibility() || one("#primary.skip")) return;
@@ -80,18 +76,24 @@ window.layout ??= (() => {
     }
   }
 
-  async function tryGoal(card) {
+  // Reads a goal or a task, asks for a hint, and skips it.
+  async function tryExercise() {
+    const card = ".card.open";
     const buttons = () => all(`${card} button`).filter((button) => button.checkVisibility());
-    check(buttons().every(isInView), "a button of the goal is not in view");
+    check(buttons().every(isInView), "a button of the exercise is not in view");
     check(overlaps(box(one(`${card} .task`)), box(one("main.lesson"))), "the task is not in view");
-    if (innerHeight >= WHOLE_GOAL_MIN_PX) checkInView(card, "the whole goal");
-    if (one(`${card} .hint`)) {
-      await click(one(`${card} .hint`));
+    // On a phone, the terminal of a workshop leaves room for only a part of a card.
+    const hasRoom = innerHeight >= WHOLE_GOAL_MIN_PX && !one(".one-column.with-terminal");
+    if (hasRoom) checkInView(card, "the whole exercise");
+
+    const hint = one(`${card} :is(.hint, #hint)`);
+    if (hint) {
+      await click(hint);
       await readOn();
-      checkInView(`${card} .hints li`, "the hint");
+      checkInView(`${card} .advice p:first-child`, "the hint");
       check(buttons().every(isInView), "a button is not in view after a hint");
     }
-    await click(one(`${card} .give-up`));
+    await click(one(`${card} :is(.give-up, #skip-task)`));
   }
 
   async function answer(card) {
@@ -104,31 +106,43 @@ window.layout ??= (() => {
     /** The most controls that were in view together. */
     mostControls: () => mostControls,
     /**
-     * Takes the lesson's next actions. Resolves to the findings at its end, or else to null.
-     * `expected` has the lines that the author expects, by block.
+     * Takes the next actions of a lesson, a level or a workshop. Resolves to the findings at its
+     * end, or else to null. `expected` has the lines that the author expects, by block.
      */
-    async lesson(actions, expected) {
+    async unit(actions, expected) {
       await pageClock.settleLayout();
       for (let count = 0; count < actions; count += 1) {
         const card = ".lesson-block:last-child .card";
-        place = `block ${one(".lesson-block:last-child").dataset.block}`;
+        const skip = one(".transport.skip");
+        place = `block ${one("main.unit").dataset.open}`;
+        if (skip?.matches("#primary")) checkInView(".stage", "the playing picture");
+        if (skip) {
+          await click(skip);
+          continue;
+        }
+
         await readOn();
-        if (!one("#primary.task")) checkInView("#primary", "the next action");
-        checkInView("#terminal-line", "the prompt");
         checkControls();
         checkExpected(expected);
-        if (one("#the-end")) return [...faults];
+        if (one("#the-end")) return findings();
+
         const stage = box(one(".stage")).height;
-        if (one(`${card} .give-up`)) await tryGoal(card);
+        if (one("#challenge")) {
+          checkInView(".level-buttons", "the buttons of the challenge");
+          await click(one("#skip-challenge"));
+        } else if (one(".card.open :is(.give-up, #skip-task)")) await tryExercise();
         else if (one(`${card} .commit`)) await answer(card);
-        else if (one("#primary.what-if")) {
-          await click(one("#primary"));
-          check(box(one(".stage")).height >= stage, "a what-if flattens the stage");
-        } else await click(one("#primary"));
+        else {
+          const next = one("button.guess") ? "button.guess" : "#primary, #begin";
+          const isWhatIf = one("#primary.what-if");
+          checkInView(next, "the next action");
+          await click(one(next));
+          check(!isWhatIf || box(one(".stage")).height >= stage, "a what-if flattens the stage");
+        }
       }
       return null;
     },
-    /** Reads the open incident, sends a command, and asks for a hint. Resolves to the findings. */
+    /** Waits, checks, asks for a hint, and gives up on the open incident. Resolves to the findings. */
     async incident() {
       const step = async (name, selector) => {
         place = name;
@@ -138,14 +152,25 @@ window.layout ??= (() => {
       };
       await pageClock.settleLayout();
       await step("at the start");
+      // An incident has no "Read on", since its buttons stay in view.
+      for (const line of all(".checks li")) {
+        line.scrollIntoView({ block: "nearest", behavior: "instant" });
+        reader.look();
+      }
       await step("with the terminal", "#wait");
       checkInView("#terminal-line", "the prompt");
-      if (innerWidth <= 760) checkInView(".checks li:first-child", "the task");
+      check(overlaps(box(one(".checks")), box(one("main.lesson"))), "the task is not in view");
       await step("after a check", "#declare");
       check(overlaps(box(one(".checks .broken")), box(one("main.lesson"))), "no result is in view");
       await step("after a hint", ".hint");
       check(overlaps(box(one(".hints li")), box(one("main.lesson"))), "the hint is not in view");
-      return [...faults];
+
+      for (const button of [".give-up", "#pass-cause"]) {
+        place = `after ${button}`;
+        if (one(button)) await click(one(button));
+        await readOn();
+      }
+      return findings();
     },
   };
 })();

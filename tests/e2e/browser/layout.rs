@@ -1,8 +1,8 @@
-//! Nothing covers the text, the task or the next action on a small screen. A lesson has few
-//! controls, and shows its prompt and the lines that its author expects. `.ci/run` checks one
-//! lesson on each screen, and an incident; `make conformance` checks all of them on all screens.
+//! Nothing covers the text, the task or the next action on a small screen, and no paragraph is
+//! scrolled past before it has been in view. A unit has few controls, and shows the lines that its
+//! author expects. `.ci/run` checks a few units on each screen; `make conformance` checks all.
 
-use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BuiltinLesson};
+use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BuiltinLesson};
 use hashslot_core::lesson::{Block, ExpectedLine, Lesson, Order, Pattern, Piece};
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
 use hashslot_tests::seeds;
@@ -28,14 +28,14 @@ fn expected_lines(builtin: &BuiltinLesson) -> Value {
     Lesson::parse(builtin.file, builtin.source).unwrap().blocks.iter().map(lines).collect()
 }
 
-async fn inspect(screen: Screen, usual_lesson: &str) {
+async fn inspect(screen: Screen, usual: &[&str]) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
-    let lessons = BUILTIN_LESSONS
-        .iter()
-        .filter(|lesson| lesson.id == usual_lesson || seeds::is_thorough())
+    let lessons = (BUILTIN_LEVELS.iter().chain(BUILTIN_LESSONS))
+        .chain(hashslot_lab::BUILTIN_WORKSHOPS)
+        .filter(|lesson| usual.contains(&lesson.id) || seeds::is_thorough())
         .map(|lesson| {
-            let script = format!("return layout.lesson(10, {});", expected_lines(lesson));
+            let script = format!("return layout.unit(10, {});", expected_lines(lesson));
             (lesson.id, "#primary", script)
         });
     let incidents = BUILTIN_INCIDENTS
@@ -47,6 +47,7 @@ async fn inspect(screen: Screen, usual_lesson: &str) {
         let page = browser.open(&server.lesson(id), screen, Theme::Light).await;
         page.find(first_action).await;
         page.evaluate(&format!("pageClock.hold();\n{LAYOUT}")).await;
+        page.install_reader().await;
         let found = loop {
             if let Some(found) = page.evaluate(&script).await.as_array() {
                 break found.clone();
@@ -61,20 +62,20 @@ async fn inspect(screen: Screen, usual_lesson: &str) {
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_phone() {
-    inspect(Screen::PHONE, "redirects").await;
+    inspect(Screen::PHONE, &["redirects", "your-first-cluster"]).await;
 }
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_small_phone() {
-    inspect(Screen { width: 360, height: 640 }, "why-a-cluster").await;
+    inspect(Screen { width: 360, height: 640 }, &["why-a-cluster"]).await;
 }
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_laptop() {
-    inspect(Screen::LAPTOP, "a-master-dies").await;
+    inspect(Screen::LAPTOP, &["a-master-dies"]).await;
 }
 
 #[tokio::test]
 async fn nothing_is_covered_in_the_full_screen_of_a_laptop() {
-    inspect(Screen { width: 1366, height: 768 }, "gossip").await;
+    inspect(Screen { width: 1366, height: 768 }, &["gossip", "sell-the-seat-twice"]).await;
 }

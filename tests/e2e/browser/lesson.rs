@@ -91,6 +91,8 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
     page.use_manual_clock().await;
 
     play_until(&page, "predict").await;
+    assert!(!page.has("#track, #why:not([hidden]), #terminal").await, "one narrator");
+    page.open_steps().await;
     page.wait_for_text("#clock", "since kill 7001").await;
     let killed = node(&page, "7001").await;
     assert_eq!(killed["truth"], "gone", "{killed}");
@@ -99,8 +101,7 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
 
     // A wrong prediction, and the run in which it would have been right.
     choose(&page, 3).await;
-    page.wait_for_text(".lesson-block:last-of-type .verdict", "No. Redis gave the reply with")
-        .await;
+    page.wait_for_text(".lesson-block:last-of-type .verdict", "Redis answered").await;
     page.click("button.what-if").await;
     page.wait_for_text(".counter", "Wait until 7000 marks 7001 as FAIL.").await;
     page.wait_for_text(".counter", "Then your answer is right").await;
@@ -120,18 +121,17 @@ async fn a_lesson_is_played_from_its_first_word_to_its_last() {
 
     // The picture's client has last asked 7000. `redis-cli -c` is still at the dead 7001.
     page.wait_for_text("#stage .client", "7000").await;
+    page.open_terminal().await;
     page.wait_for_text("label[for=terminal-line]", "7000").await;
+    page.escape().await;
     back_and_forth(&page).await;
     ask_why(&page).await;
 
     let asked = play_until(&page, "end").await;
     assert!(asked.iter().any(|asked| asked.contains("$ restart 7002")), "{asked:?}");
-    page.wait_for_text("#the-end", "the end of the lesson").await;
-    page.wait_for_text("#the-end", "0 of 12 stars").await;
+    page.wait_for_text("#the-end", "You did 0 of 4 tasks.").await;
 
-    // A finished section is one line, and opens again.
-    page.find(".lesson-block[hidden] .goal").await;
-    page.click(".finished.section .fold").await;
+    // What was explained is still there.
     page.wait_for_text(".blocks", "Where does this time go?").await;
     page.assert_clean().await;
 }

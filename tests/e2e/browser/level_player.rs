@@ -16,13 +16,14 @@ const PICTURE: &str = r"const all = (selector) => [...document.querySelectorAll(
     const cards = all('#stage .node');
     const role = (card) => card.ariaLabel.match(/a master|a replica of \d+/)?.[0];
     const cluster = [
-        !!document.querySelector('.after-tour'),
+        !!document.querySelector('.challenge'),
         cards.map((card) => [card.dataset.port, role(card)]).sort(),
         document.querySelector('#stage').ariaLabel.match(/\S+ belong to \d+|\d+ runs on \S+/g),
     ];
+    const stage = document.querySelector('.stage').getBoundingClientRect();
     const corner = (card) => {
         const { left, top } = card.querySelector('rect, path').getBoundingClientRect();
-        return [card.dataset.port, Math.round(left), Math.round(top)];
+        return [card.dataset.port, Math.round(left), Math.round(top - stage.top)];
     };
     const isHidden = (control) => {
         const { left, top, width, height } = control.getBoundingClientRect();
@@ -30,7 +31,7 @@ const PICTURE: &str = r"const all = (selector) => [...document.querySelectorAll(
         const hit = document.elementFromPoint(left + width / 2, top + height / 2);
         return isCut || !control.contains(hit);
     };
-    const next = all(`.level :is(#primary, #begin, #open-shop, #finish, .guess, .current .what),
+    const next = all(`.level :is(#primary, #begin, #open-shop, #finish, .guess, .open .what),
         #terminal-line`);
     const hidden = next.filter(isHidden).map((control) => control.outerHTML);
     return { cluster, places: cards.map(corner).sort(), hidden };";
@@ -196,12 +197,15 @@ impl Player {
         self.page.find(AT_REST).await;
     }
 
-    /// Like [`Player::make`], and checks that the picture stays, and the next action is in view.
+    /// Like [`Player::make`], and checks that the cards stay in their places, that no text is
+    /// scrolled past, and that the next action is in view.
     pub async fn make_in_place(&self, gesture: &Gesture) {
         self.page.wait_until_stable().await;
+        self.page.read_on().await;
         let before = self.page.evaluate(PICTURE).await;
         self.make(gesture).await;
         self.page.wait_until_stable().await;
+        self.page.read_on().await;
         let after = self.page.evaluate(PICTURE).await;
         if before["cluster"] == after["cluster"] {
             assert_eq!(before["places"], after["places"], "a card has moved after {gesture:?}");
@@ -211,10 +215,9 @@ impl Player {
 
     /// Makes a gesture, and waits until the level has taken it.
     pub async fn begin(&self, gesture: &Gesture) {
-        let state =
-            "const { block, actions, phase } = document.querySelector('main.level').dataset;
+        let state = "const { open, actions, phase } = document.querySelector('main.level').dataset;
             const chosen = [...document.querySelectorAll('.decision :checked')];
-            const state = [block, actions, phase, chosen.map(({ value }) => value)].join();";
+            const state = [open, actions, phase, chosen.map(({ value }) => value)].join();";
         let before = self.page.evaluate(&format!("{state} return state;")).await;
         self.page.wait_until_stable().await;
         let line = |text: &str| format!("{text}{}", key::ENTER);
@@ -225,7 +228,7 @@ impl Player {
                 self.page.type_into("#primary", &line(text)).await;
             }
             Enter(text) => {
-                if !self.has("#terminal").await {
+                if !self.has("#terminal-line").await {
                     self.press("#terminal-button").await;
                 }
                 self.page.type_into("#terminal-line", &line(text)).await;

@@ -15,6 +15,7 @@ mod digests;
 mod doctor;
 mod door;
 mod editor;
+mod every_block;
 mod forming;
 mod frames;
 mod goals;

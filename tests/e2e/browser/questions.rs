@@ -197,6 +197,7 @@ async fn twenty_questions_are_answered_in_three_actions_at_most() {
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
     page.use_manual_clock().await;
     play_until(&page, "end").await;
+    page.open_steps().await;
     for Question { asked, actions, answer } in &QUESTIONS {
         assert!(document.contains(asked), "the document asks: {asked}");
         assert!(actions.len() <= 3);

@@ -158,7 +158,7 @@ async fn a_level_that_was_won_before_it_had_a_challenge_stays_won() {
     let page = blank(&browser).await;
     let server = restore(&page, &Build::of_site(), &kept, "localStorage").await;
     page.goto(&format!("{}#lesson=a-server-dies", server.url)).await;
-    page.wait_for_text("#the-end", "Level won").await;
+    page.wait_for_text("#the-end", "You did").await;
     page.click("#new-challenge").await;
     page.find("#to-challenge").await;
     page.goto(&format!("{}lessons.html", server.url)).await;

@@ -81,13 +81,13 @@ async fn the_reply_to_an_own_line_is_in_view_at_a_question_at_a_goal_and_after_t
     for screen in [Screen::PHONE, Screen { width: 1366, height: 768 }] {
         for (address, lines, result) in [
             (&question, &["7000> GET foo"][..], ".away"),
-            (&goal, &["7000> GET foo"], ".goal .again"),
-            (&goal, &["kill 7002", "> GET foo"], ".goal .continue"),
+            (&goal, &["7000> GET foo"], ".goal .undo[aria-disabled=false]"),
+            (&goal, &["kill 7002", "> GET foo"], ".finished.done"),
         ] {
             let page = browser.open(address, screen, Theme::Light).await;
             page.use_manual_clock().await;
             for line in lines {
-                page.type_into("#terminal-line", &format!("{line}{}", key::ENTER)).await;
+                page.enter_line(line).await;
                 page.wait_for_text("#terminal-log", line.rsplit("> ").next().unwrap()).await;
             }
             page.tick_until_found(result).await;

@@ -113,7 +113,7 @@ async fn a_level_continues_on_another_device() {
     teacher.overview(|all| all.roster[0].wants_help);
     teacher.ask(&Request::Manage { student: 0, change: StudentChange::Release });
     let phone = join(&second, &server, "Ann", Screen::PHONE).await;
-    phone.wait_for_text(".tasks .done", "Lend a book.").await;
+    phone.wait_for_text(".finished.done", "Lend a book.").await;
     phone.find(".guess").await;
 }
 

@@ -41,6 +41,15 @@ async fn a_teacher_presents_a_unit_of_a_plan_tries_an_idea_and_records_nothing()
     page.page_up().await;
     assert!(!page.has(".verdict").await);
 
+    // A remote's period blanks the screen, and its F5 does not reload the page.
+    page.press(".").await;
+    page.find(".turn-top[data-blank]").await;
+    page.press(".").await;
+    page.find(".turn-top:not([data-blank])").await;
+    let f5 = "const init = { key: 'F5', bubbles: true, cancelable: true };
+        return document.body.dispatchEvent(new KeyboardEvent('keydown', init));";
+    assert_eq!(page.evaluate(f5).await, false);
+
     page.click("#turn-terminal").await;
     page.type_into("#terminal-line", "$ kill 7002\u{e007}").await;
     page.click("#to-turn").await;

@@ -96,7 +96,7 @@ async fn a_lesson_keeps_its_output_in_view_grows_by_clicks_and_marks_simulated_s
         page.wait_until_stable().await;
     }
     page.wait_for_text(".node[data-port='7006']", "4096 slots").await;
-    page.type_into("#terminal-line", &format!("kill 7006{}", key::ENTER)).await;
+    page.enter_line("kill 7006").await;
     page.wait_for_text("#terminal-log", "kill 7006").await;
     let marked = "return [...document.querySelectorAll('[data-simulated]')]
         .map((line) => line.textContent);";

@@ -21,7 +21,7 @@ async fn opened(lesson: &str) -> Option<(Browser, FileServer, Page)> {
 }
 
 async fn types(page: &Page, line: &str) {
-    page.type_into("#terminal-line", &format!("{line}{}", key::ENTER)).await;
+    page.enter_line(line).await;
     page.settle().await;
 }
 
@@ -41,7 +41,7 @@ async fn the_first_screen_has_one_action_and_no_more_controls_than_the_design() 
         ))
         .await;
     assert!(controls.as_u64().is_some_and(|it| it <= IN_THE_DESIGN), "{controls} controls");
-    assert_eq!(page.evaluate(&count(".primary")).await, json!(1));
+    assert_eq!(page.evaluate(&count("#primary")).await, json!(1));
     page.find("#stage .key").await;
     page.screenshot("first-screen").await;
 }
@@ -60,12 +60,10 @@ async fn a_node_has_one_colour_in_text_and_stage_and_answers_a_prediction() {
     page.press(key::ENTER).await;
     page.find(".mention[data-ref='7001'][data-pointed]").await;
     page.wait_for_text(".option:has(:checked)", "MOVED 10778 127.0.0.1:7001").await;
-    page.click(".typed summary").await;
-    page.type_into(".typed input", "nil").await;
-    page.wait_for_text(".option:has(:checked)", "(nil)").await;
-    page.type_into(".typed input", key::ENTER).await;
+    page.click(".option:first-of-type input").await;
+    page.click(".commit").await;
     page.click("#primary.skip").await;
-    page.wait_for_text(".verdict", "No. Redis gave the reply with").await;
+    page.wait_for_text(".verdict", "Redis answered").await;
     page.assert_clean().await;
 }
 
@@ -104,6 +102,7 @@ async fn a_failover_is_stepped_through_back_and_forth() {
 #[tokio::test]
 async fn a_layer_is_switched_off_and_on() {
     let Some((_browser, _server, page)) = opened("why-a-cluster").await else { return };
+    page.open_steps().await;
     page.click("#view summary").await;
     page.click("#view [data-layer=keys]").await;
     page.wait_for_value("return !document.querySelector('#stage .key');").await;
@@ -162,6 +161,7 @@ async fn the_key_to_ask_for_is_pinned_right_after_a_setup() {
 async fn the_terminal_is_true_wide_and_forgiving() {
     let Some((_browser, _server, page)) = opened("first-five-minutes").await else { return };
     play_until(&page, "end").await;
+    page.open_steps().await;
     let stage = page.bounding_box(".stage").await;
     page.click("#lessons summary").await;
     page.click("#open-terminal").await;

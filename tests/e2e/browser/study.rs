@@ -146,6 +146,7 @@ async fn slow_a_failure_is_found_played_and_followed_to_its_point_of_no_return()
     page.click("[data-trouble=lost-in-failover] a").await;
     play_to_end(&page, "A write gets lost").await;
     page.wait_for_text(".lesson", "never had it").await;
+    page.open_steps().await;
     page.find("#track [data-label='write lost']").await;
 
     page.click("#lessons summary").await;

@@ -21,11 +21,11 @@ async fn a_student_types_asks_why_undoes_skips_and_comes_back() {
     for line in &LINES[..3] {
         enter(line).await;
     }
-    page.tick_until_text(".current .card", "Make them one cluster").await;
+    page.tick_until_text(".blocks", "Make them one cluster").await;
     enter(LINES[3]).await;
     page.wait_for_text("#terminal label", "answer:").await;
     enter("yes").await;
-    page.tick_until_text(".current .card", "Store two keys").await;
+    page.tick_until_text(".blocks", "Store two keys").await;
 
     enter("redis-cli -p 7000 set foo 1").await;
     page.wait_for_text("#terminal-log", "MOVED 12182").await;
@@ -35,16 +35,16 @@ async fn a_student_types_asks_why_undoes_skips_and_comes_back() {
     page.click("#undo").await;
     page.wait_for_text("#terminal-log", "before this line: redis-cli -p 7000 set foo 1").await;
     page.click("#undo").await;
-    page.tick_until_text(".current .card", "Make them one cluster").await;
+    page.tick_until_text(".card.open", "Task 2 of").await;
     for task in ["Store two keys", "Stop a master", "Read the new epoch"] {
         page.click("#skip-task").await;
-        page.tick_until_text(".current .card", task).await;
+        page.tick_until_text(".blocks", task).await;
     }
 
     page.type_into("#number", &format!("1{}", key::ENTER)).await;
-    page.wait_for_text(".wrong", "another number").await;
+    page.wait_for_text(".wrong", "is not the number").await;
     page.type_into("#terminal-line", &format!("7{}", key::ENTER)).await;
-    page.tick_until_text(".current .card", "Bring it back").await;
+    page.tick_until_text(".blocks", "Bring it back").await;
 
     page.reload().await;
     page.wait_for_text("#terminal-log", "redis-cli -p 7001 shutdown").await;

@@ -26,7 +26,7 @@ impl Follower {
     /// Follows as the page does.
     pub fn follow(&mut self, target: &Place, votes: Votes) -> LessonState {
         loop {
-            let ResponseKind::Shown(shown) = self.ask(RequestKind::Show) else { panic!() };
+            let shown = self.show();
             let state = &*shown.lesson;
             let vote = votes.iter().find(|it| it.0 == state.block).map_or(&[][..], |it| it.1);
             let read_on = state.can_read_on().then_some(RequestKind::Continue);
@@ -37,6 +37,13 @@ impl Follower {
         }
     }
 
+    /// The state at the displayed time.
+    pub fn show(&mut self) -> lab::ViewState {
+        let ResponseKind::Shown(shown) = self.ask(RequestKind::Show) else { panic!() };
+        *shown
+    }
+
+    /// The state at the present.
     pub fn shown(&mut self) -> lab::ViewState {
         let ResponseKind::Shown(shown) = self.ask(RequestKind::CatchUp) else { panic!() };
         *shown

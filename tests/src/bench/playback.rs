@@ -99,6 +99,7 @@ async fn frames(page: &Page, pace: &str, seconds: u32) -> Frames {
     page.find("#pace").await;
     page.evaluate(&choose.replace("PACE", pace)).await;
     page.escape().await;
+    page.open_steps().await;
     page.evaluate(&PLAY.replace("SECONDS", &seconds.to_string())).await;
     for _ in 0..seconds.div_ceil(60) {
         tokio::time::sleep(std::time::Duration::from_secs(u64::from(seconds.min(60)))).await;

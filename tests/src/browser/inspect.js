@@ -47,7 +47,9 @@ window.inspection ??= (() => {
 
   function* viewFaults() {
     const screen = { left: 0, top: 0, right: innerWidth, bottom: innerHeight };
-    if (!liesIn(box(one(".stage")), screen)) yield "the stage is not in view";
+    // On a phone the picture stands in the text, and must be in view while it plays.
+    const isDue = !one(".in-text") || one("#primary.skip");
+    if (isDue && !liesIn(box(one(".stage")), screen)) yield "the stage is not in view";
     const isInView = (action) => {
       const { x, y, width, height } = box(action);
       return action.contains(document.elementFromPoint(x + width / 2, y + height / 2));
@@ -59,14 +61,13 @@ window.inspection ??= (() => {
   async function press() {
     const primary = one("#primary");
     if (primary.matches(".skip")) return pageClock.tick();
-    const block = Number(one(".lesson-block:last-child").dataset.block);
+    const block = Number(all(".lesson-block").at(-1).dataset.block);
     offered.push({ block, text: primary.textContent });
     if (primary !== document.activeElement) faults.add(`block ${block} does not focus its action`);
     if (primary.matches("input")) {
       primary.click();
       await pageClock.settle();
       one(".commit[aria-disabled=false]").click();
-      // On a phone the timeline reappears now, and is measured before the next frame is painted.
       return pageClock.settleLayout();
     }
     (one(".give-up") ?? one(".continue") ?? primary).click();
@@ -96,7 +97,7 @@ window.inspection ??= (() => {
         const said = one("#says").textContent;
         this.faults().forEach((fault) => faults.add(`${fault} (${said})`));
         const outputs = all(".step.done, .predict .verdict").length;
-        revealed.push([outputs, Number(one("#track").getAttribute("aria-valuenow"))]);
+        revealed.push([outputs, Number(one("main.unit").dataset.elapsed)]);
         if (one("#the-end")) return { faults: [...faults], offered, revealed, frames: recorder.frames() };
         await press();
       }

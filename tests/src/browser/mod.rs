@@ -48,6 +48,7 @@ mod served;
 mod servers;
 mod study;
 mod twin;
+mod unit;
 mod wait;
 #[cfg(unix)]
 mod webkit;

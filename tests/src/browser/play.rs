@@ -49,8 +49,7 @@ impl Player<'_> {
                 let lab = &self.twin.lesson().blocks[block];
                 if !matches!(lab, Block::Lab(lab) if lab.is_setup()) {
                     let is_next = format!(
-                        "return document.querySelector('.lesson-block:last-child').dataset.block
-                            === '{block}'
+                        "return document.querySelector('main.unit').dataset.open === '{block}'
                             && document.querySelector('#primary.run')?.textContent.includes({});",
                         json!(action.to_string())
                     );

@@ -13,18 +13,18 @@ window.recorder ??= (() => {
       .map(({ dataset }) => [Number(subject.dataset.port), Number(dataset.port), flags[dataset.state]]);
   }
 
-  // The mesh arrives one response after the timeline, so it is read only from an idle page.
+  // The mesh arrives one response after the time, so it is read only from an idle page.
   function sample(isIdle = true) {
     isDue = false;
-    const track = document.querySelector("#track");
-    if (!track) return;
+    const elapsed = document.querySelector("main.unit")?.dataset.elapsed;
+    if (elapsed === undefined) return;
     const marks = [...document.querySelectorAll("#stage:not(.mesh) .node")].flatMap(({ dataset }) =>
       ["pfail", "fail"].flatMap((flag) =>
         dataset[flag].split(" ").filter(Boolean).map((by) => [Number(dataset.port), Number(by), flag]),
       ),
     );
     if (isIdle) marks.push(...meshMarks());
-    const frame = { elapsed: Number(track.getAttribute("aria-valuenow")), marks };
+    const frame = { elapsed: Number(elapsed), marks };
     frames.set(JSON.stringify(frame), frame);
   }
 

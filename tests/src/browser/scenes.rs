@@ -21,6 +21,8 @@ pub struct Scene {
 enum SceneAction {
     Key(&'static str),
     Click(&'static str),
+    /// Opens "Step by step".
+    Steps,
     /// Waits for an element.
     WaitFor(&'static str),
     /// Scrolls an element into view.
@@ -29,7 +31,7 @@ enum SceneAction {
     DropBroken,
 }
 
-use SceneAction::{Click, DropBroken, Key, ScrollTo, WaitFor};
+use SceneAction::{Click, DropBroken, Key, ScrollTo, Steps, WaitFor};
 
 const LESSON: &str = "a-master-dies";
 
@@ -39,11 +41,11 @@ pub const SCENES: &[Scene] = &[
     scene("without-a-cluster", || "lesson=locks".to_owned(), &[WaitFor("#primary")]),
     scene("before-the-failover", || link_at("kill 7001"), &[]),
     scene("during-the-failover", || link_at("7001 as FAIL"), &[]),
-    scene("after-the-failover", || link_at("7004 is now master"), &[]),
+    scene("after-the-failover", || link_at("7004 is now master"), &[Steps]),
     scene("own-runs", own_runs, &[]),
     scene("events", || link_at("7001 as FAIL"), &[Key("1"), WaitFor("#dock")]),
     scene("beliefs", || link_at("7001 as FAIL"), &[Key("2"), WaitFor("#dock")]),
-    scene("why", || link_at("7004 is now master"), &[Click("#why"), WaitFor("#because")]),
+    scene("why", || link_at("7004 is now master"), &[Steps, Click("#why"), WaitFor("#because")]),
     scene("slots", || link_at("7004 is now master"), &[Key("4"), WaitFor("#dock")]),
     scene("writes", || link_at("7004 is now master"), &[Key("5"), WaitFor("#dock")]),
     scene(
@@ -53,12 +55,16 @@ pub const SCENES: &[Scene] = &[
     ),
     scene("share", || link_at("7001 as FAIL"), &[Key("s"), WaitFor("[role=dialog], dialog")]),
     scene("keys", || link_at("7001 as FAIL"), &[Key("?"), WaitFor("[role=dialog], dialog")]),
-    scene("layers", || link_at("7001 as FAIL"), &[Click("#view summary"), WaitFor("#view[open]")]),
+    scene(
+        "layers",
+        || link_at("7001 as FAIL"),
+        &[Steps, Click("#view summary"), WaitFor("#view[open]")],
+    ),
     scene("goal", goal, &[ScrollTo(".goal")]),
     scene("ending", ending, &[ScrollTo("#the-end")]),
     scene("prediction", || prediction(&[]), &[ScrollTo(".predict .commit")]),
     scene("verdict", || prediction(&[RequestKind::Choose { option: 2 }]), &[ScrollTo(".verdict")]),
-    scene("counter-run", counter_run, &[ScrollTo(".counter")]),
+    scene("counter-run", counter_run, &[Steps, ScrollTo(".counter")]),
     scene("broken-lesson", || link_at("7001 as FAIL"), &[DropBroken, WaitFor("[role=alert]")]),
     Scene {
         name: "present",
@@ -100,6 +106,7 @@ impl Scene {
                     page.press(key).await;
                 }
                 Click(selector) => page.click(selector).await,
+                Steps => page.open_steps().await,
                 WaitFor(selector) => drop(page.find(selector).await),
                 ScrollTo(selector) => {
                     let part = page.find(selector).await;

@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use hashslot_message::Message;
+use hashslot_base::SimDuration;
+use hashslot_message::{Message, message};
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -16,19 +17,20 @@ use crate::lab::course::{self, Entry};
 use crate::lab::model::{Activity, Aliases, Editor, Model, PageMode, Sheet, UiError};
 use crate::lab::progress::earned_stars;
 use crate::lab::worlds::Worlds;
-use crate::lab::{Pause, ViewState};
 use crate::screens::doctor::{DoctorColumn, ShareDiagnosis};
 use crate::screens::editor;
-use crate::screens::incident::{IncidentColumn, KnownNodes};
-use crate::screens::lesson::LessonColumn;
-use crate::screens::level::{Finale, LevelColumn, WorkshopColumn};
+use crate::screens::incident::KnownNodes;
 use crate::screens::projector::{self, Projector};
 use crate::screens::sandbox::{FormSheet, SandboxColumn};
 use crate::screens::served::ServedColumn;
+use crate::screens::unit::{Finale, UnitColumn};
 use crate::widgets::dock::Dock;
-use crate::widgets::stage::{StagePanel, cover};
+use crate::widgets::stage::{SequencePanel, StagePanel, cover, duration};
 use crate::widgets::status_line::StatusLine;
 use crate::widgets::timeline::Timeline;
+
+/// The shortest wait before a prediction that the caption mentions.
+const WAIT_TOLD_MIN: SimDuration = SimDuration::from_millis(100);
 
 /// The inputs of the panels of the shown world.
 pub struct Layout<'a> {
@@ -41,12 +43,14 @@ pub struct Layout<'a> {
     pub aliases: Aliases,
     /// The first paragraphs of the lesson, which `intro.js` showed while the module loaded.
     pub intro: Option<Element>,
+    /// Whether the screen has room for only one column.
+    pub has_one_column: bool,
 }
 
-/// The classes of the root element, by which the style sheets arrange the panels.
-pub fn root_classes(model: &Model) -> Classes {
+/// The classes of the root element that follow from the model.
+fn classes_of(model: &Model) -> Classes {
     let of_activity = match model.activity() {
-        Activity::Lesson => model.is_in_lesson().then_some("in-lesson"),
+        Activity::Lesson => None,
         Activity::Level(_) => Some("in-level"),
         Activity::Incident(incident) => incident.is_open().then_some("investigating"),
         Activity::Sandbox(_) => Some("in-sandbox"),
@@ -67,6 +71,8 @@ pub fn root_classes(model: &Model) -> Classes {
         is_opening(model).then_some("opening"),
         model.tab().map(|_| "with-dock"),
         of_activity,
+        model.is_in_unit().then_some("in-unit"),
+        model.shows_steps().then_some("with-steps"),
         model.is_workshop().then_some("in-workshop"),
         model.panels.is_terminal_open.then_some("with-terminal"),
         model.panels.is_presenting.then_some("presenting"),
@@ -82,6 +88,18 @@ fn is_opening(model: &Model) -> bool {
 }
 
 impl Layout<'_> {
+    /// The classes of the root element, by which the style sheets arrange the panels.
+    pub fn root_classes(&self) -> Classes {
+        classes!(classes_of(self.model), self.is_picture_in_text().then_some("one-column"))
+    }
+
+    /// Whether the picture stands in the column. The dock takes the column's place on a phone, and
+    /// needs the picture above it.
+    fn is_picture_in_text(&self) -> bool {
+        let model = self.model;
+        self.has_one_column && model.is_in_unit() && model.tab().is_none() && model.turn().is_none()
+    }
+
     /// Renders all panels except for the terminals.
     pub fn panels(&self) -> Html {
         let model = self.model;
@@ -93,20 +111,32 @@ impl Layout<'_> {
                     { editor::view(editor, model) }
                 }
                 if model.turn().is_none() { { self.column() } }
-                { self.stage() }
+                if !self.is_picture_in_text() { { self.picture() } }
                 <Dock tab={model.tab()} shown={model.shown.clone()} why={model.why.clone()}
                     masters={model.lesson.as_ref().map_or(1, |open| open.front.cluster.masters)}
                     ringed={model.panels.ringed.clone()} />
+                if let Some(sheet) = model.panels.sheet { { self.sheet(sheet) } }
+            </>
+        }
+    }
+
+    /// Renders the stage, its caption, and the controls for time.
+    fn picture(&self) -> Html {
+        let model = self.model;
+        let is_watched = model.revealed().is_some_and(|it| it.is_held || it.is_trying);
+        html! {
+            <>
+                { self.stage() }
                 <StatusLine shown={model.shown.clone()} aliases={self.aliases.clone()}
                     note={model.note.clone()} trouble={status_error(model)}
                     is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion}
-                    has_prompt_line={model.has_prompt_line() || model.is_workshop()}
-                    covered={cover_caption(model)} />
-                if !model.is_level() && model.turn().is_none() {
+                    covered={question_caption(model)} shows_steps={model.shows_steps()}
+                    has_transport={model.has_transport() && !model.is_investigating()}
+                    is_skip_primary={is_watched && !model.is_level()} />
+                if model.shows_steps() && model.turn().is_none() {
                     <Timeline shown={model.shown.clone()} motion={model.motion}
-                        far_end={model.connection} has_runs={has_runs(model)} />
+                        far_end={model.connection} />
                 }
-                if let Some(sheet) = model.panels.sheet { { self.sheet(sheet) } }
             </>
         }
     }
@@ -126,10 +156,10 @@ impl Layout<'_> {
             <Header mode={model.mode.clone()} course={self.course.clone()}
                 lesson={model.lesson.clone().filter(|_| model.mode.is_learning())}
                 open={here.key.clone()} arrival={here.arrival.clone()}
-                block={displayed_block(model)}
+                block={model.revealed().map(|revealed| revealed.state.block)}
                 engine={model.engine.clone()} worlds={self.worlds.clone()}
                 stars={earned_stars(model)}
-                shown={model.shown.clone()} is_in_lesson={model.is_in_lesson()} />
+                shown={model.shown.clone()} />
         }
     }
 
@@ -153,39 +183,34 @@ impl Layout<'_> {
 
     fn column_of_activity(&self) -> Html {
         let model = self.model;
-        let (place, arrival) = (model.key.clone(), model.arrival.clone());
-        match (model.activity(), model.lesson.clone().zip(model.shown.clone())) {
-            // The lesson column also reports that nothing is open yet, or that opening failed.
-            (Activity::Lesson, _) | (_, None) => html! {
-                <LessonColumn lesson={model.lesson.clone()} {place} course={self.course.clone()}
-                    revealed={model.revealed()} picked={model.picked} {arrival}
-                    trouble={model.error.clone()}
-                    intro={self.intro.clone()} folds={model.is_in_lesson()}
-                    has_prompt_line={model.has_prompt_line()} />
-            },
-            (Activity::Level(level), Some((lesson, shown))) if model.is_workshop() => html! {
-                <WorkshopColumn key={model.key.as_deref().unwrap_or_default()} {lesson} {shown}
-                    level={level.clone()} {place} course={self.course.clone()} {arrival} />
-            },
-            (Activity::Level(level), Some((lesson, shown))) => html! {
-                <LevelColumn key={model.key.as_deref().unwrap_or_default()} {lesson} {shown}
-                    level={level.clone()} {place} course={self.course.clone()} {arrival} />
-            },
-            (Activity::Incident(incident), Some((lesson, _))) => html! {
-                <IncidentColumn {lesson} incident={incident.clone()} {place}
-                    lessons={model.lessons.clone()} {arrival} />
-            },
-            (Activity::Sandbox(_), Some((_, shown))) => html! { <SandboxColumn {shown} /> },
+        if let Some(shown) = model.shown.clone().filter(|_| model.is_sandbox()) {
+            return html! { <SandboxColumn {shown} /> };
+        }
+
+        // This column also reports that nothing is open yet, or that opening failed.
+        html! {
+            <UnitColumn lesson={model.lesson.clone()} shown={model.shown.clone()}
+                revealed={model.revealed()} place={model.key.clone()} course={self.course.clone()}
+                built_in={model.lessons.clone()} arrival={model.arrival.clone()}
+                has_acted={model.actions > 0} picked={model.picked} trouble={model.error.clone()}
+                intro={self.intro.clone()} is_terminal_open={model.panels.is_terminal_open}
+                picture={self.is_picture_in_text().then(|| self.picture())} />
         }
     }
 
-    /// Renders the stage, or the known nodes while an incident hides it.
+    /// Renders the stage, or what takes its place: an incident's known nodes, or a sequence.
     fn stage(&self) -> Html {
         let model = self.model;
         let open = model.lesson.clone().zip(model.shown.clone());
         if let Some((lesson, shown)) = open.filter(|_| model.is_investigating()) {
             return html! { <KnownNodes {shown} {lesson} /> };
         }
+        if let Some(sequence) = model.shown.as_ref().and_then(|shown| shown.sequence.clone()) {
+            return html! { <SequencePanel {sequence} /> };
+        }
+
+        let open = model.lesson.as_ref().zip(model.revealed());
+        let framing = open.and_then(|(lesson, it)| lesson.framing_at(it.state.block).cloned());
         let debrief = match model.activity() {
             Activity::Incident(incident) => incident.debrief.as_ref(),
             Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => None,
@@ -195,7 +220,7 @@ impl Layout<'_> {
                 motion={model.motion} pace={model.pace} ringed={model.panels.ringed.clone()}
                 layers={model.layers.or(debrief.map(|debrief| debrief.layers))}
                 question={model.question()} aliases={self.aliases.clone()}
-                redirects={model.redirects.clone()} taken={model.taken}
+                redirects={model.redirects.clone()} taken={model.taken} {framing}
                 is_calm={!model.is_sandbox() && model.mode != PageMode::Served} />
         }
     }
@@ -229,19 +254,6 @@ impl Layout<'_> {
     }
 }
 
-/// Whether the timeline lists the runs. A lesson does so only while the learner has left it.
-fn has_runs(model: &Model) -> bool {
-    let is_away =
-        |shown: &Rc<ViewState>| shown.lesson.pause == Pause::Away && !shown.lesson.shows_result;
-    !model.is_in_lesson() || model.shown.as_ref().is_some_and(is_away)
-}
-
-/// The current block. In a level, it advances when the stage has shown the last action.
-fn displayed_block(model: &Model) -> Option<usize> {
-    let level = model.shown.as_ref().and_then(|shown| shown.level.as_ref());
-    level.map(|level| level.block).or_else(|| Some(model.revealed()?.state.block))
-}
-
 /// The error to show in the status line, if any. A lesson that failed to open is reported in the
 /// lesson column instead.
 fn status_error(model: &Model) -> Option<AttrValue> {
@@ -261,7 +273,16 @@ fn status_error(model: &Model) -> Option<AttrValue> {
 }
 
 /// The caption that an open prediction puts in place of the moment's.
-fn cover_caption(model: &Model) -> Option<Message> {
-    let shown = model.shown.as_deref()?;
-    cover(model.lesson.as_ref()?, shown, model.question())?.caption(shown.scene.moment.as_ref())
+fn question_caption(model: &Model) -> Option<Message> {
+    let (shown, question) = (model.shown.as_deref()?, model.question()?);
+    if let Some(cover) = cover(model.lesson.as_ref()?, shown, Some(question)) {
+        return cover.caption(shown.scene.moment.as_ref());
+    }
+
+    // Without a cover, the picture still stops before the wait that would show the answer.
+    let ahead = shown.present.saturating_sub(shown.elapsed);
+    let time = duration(ahead);
+    (shown.is_caught_up && ahead >= WAIT_TOLD_MIN).then(|| {
+        message!("The picture is {time} behind the question. Answer, and it catches up.", time)
+    })
 }

@@ -21,6 +21,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser::locale::{self, plain, t};
+use crate::browser::media::use_has_one_column;
 use crate::browser::site::is_in_class;
 use crate::lab::busy::use_busy_indicator;
 use crate::lab::client::LabClient;
@@ -30,7 +31,7 @@ use crate::lab::pacing::use_playback;
 use crate::lab::polling::use_polling;
 use crate::lab::progress::use_progress;
 use crate::lab::recovery::use_crash_recovery;
-use crate::lab::reveal::{is_setup, must_return};
+use crate::lab::reveal::is_setup;
 use crate::lab::sandbox_clock::use_sandbox_clock;
 use crate::lab::worlds::{ServerMode, World, Worlds, use_world};
 use crate::lab::{Pause, RequestKind};
@@ -38,8 +39,8 @@ use crate::screens::class::ClassRoot;
 use crate::screens::real;
 use crate::widgets::language::use_coverage;
 use crate::widgets::prose::mention::{Palette, use_hover_highlight, use_palette};
-use crate::widgets::terminal::{Terminal, TerminalState};
-use layout::{Layout, root_classes};
+use crate::widgets::terminal::Terminal;
+use layout::Layout;
 use live_reload::use_live_reload;
 use notice::Notice;
 use open_file::use_dropped_files;
@@ -95,13 +96,13 @@ pub fn App(props: &Props) -> Html {
     let version = model.lesson.as_ref().map(|lesson| lesson.front.version).unwrap_or_default();
 
     let intro = props.intro.clone();
+    let has_one_column = use_has_one_column();
     // Both terminals stay mounted, open or closed, so that they keep their contents.
     let terminal = |world: World, model: &Model, client: &LabClient| {
         let is_open = model.panels.is_terminal_open && worlds.shown == world;
         html! {
             <ContextProvider<LabClient> context={client.clone()}>
                 <Terminal previews={model.mode.previews()} {is_open} shown={model.shown.clone()}
-                    is_line={model.has_prompt_line() && worlds.shown == world}
                     is_wide={model.panels.is_terminal_wide}
                     is_docked={(model.is_sandbox() || model.is_workshop()) && worlds.shown == world}
                     lesson={model.key.clone()} source={model.lesson.clone()} motion={model.motion}
@@ -113,26 +114,25 @@ pub fn App(props: &Props) -> Html {
         html! { <Notice {text} page={page.clone()} /> }
     });
     let class_course = is_in_class().then(|| course.clone());
-    let layout = Layout { model, here: &here, worlds: &worlds, course, aliases, intro };
+    let layout =
+        Layout { model, here: &here, worlds: &worlds, course, aliases, intro, has_one_column };
     let app = html! {
         <>
         if offer == ServerMode::Real || matches!(model.mode, PageMode::Copy(_)) {
             { real::banner(&here.mode, &page) }
         }
         { notice }
-        <div class={root_classes(model)}>
+        <div class={layout.root_classes()}>
             <ContextProvider<Palette> context={palette}>
-                <TerminalState>
-                    <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
-                        <ContextProvider<Coverage> context={coverage}>
-                            <ContextProvider<Version> context={version}>
-                                { layout.panels() }
-                            </ContextProvider<Version>>
-                        </ContextProvider<Coverage>>
-                    </ContextProvider<LabClient>>
-                    { terminal(World::Page, &here, &page) }
-                </TerminalState>
-                <TerminalState>{ terminal(World::Served, &there, &server) }</TerminalState>
+                <ContextProvider<LabClient> context={client.clone()} key={worlds.shown as u8}>
+                    <ContextProvider<Coverage> context={coverage}>
+                        <ContextProvider<Version> context={version}>
+                            { layout.panels() }
+                        </ContextProvider<Version>>
+                    </ContextProvider<Coverage>>
+                </ContextProvider<LabClient>>
+                { terminal(World::Page, &here, &page) }
+                { terminal(World::Served, &there, &server) }
             </ContextProvider<Palette>>
         </div>
         </>
@@ -183,21 +183,20 @@ fn use_initial_requests(client: &LabClient, notice: Option<AttrValue>) {
 
 /// Hook: advances past prose, `look` blocks and setup blocks automatically, once playback has
 /// caught up. After a figure's moment, a setup block waits for a press: it would change the
-/// picture. A goal's result is left without a press too, unless a link has opened at it.
+/// picture.
 #[hook]
 fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
     let open = model
         .lesson
         .as_ref()
         .zip(model.shown.as_ref())
-        .filter(|_| model.hold.is_none() && model.turn().is_none());
+        .filter(|_| model.revealed().is_some_and(|it| !it.is_held) && model.turn().is_none());
     let ask = open.and_then(|(lesson, shown)| {
         let (state, block) = (&shown.lesson, shown.lesson.block);
         let is_setup = state.pause == Pause::Waiting
             && model.arrival != Arrival::Figure
             && lesson.blocks.get(block).is_some_and(is_setup);
-        let back = (must_return(state) && model.actions > 0).then_some(RequestKind::BackToLesson);
-        let ask = state.can_read_on().then_some(RequestKind::Continue).or(back);
+        let ask = state.can_read_on().then_some(RequestKind::Continue);
         Some((
             lesson.file.clone(),
             block,
@@ -210,7 +209,6 @@ fn use_auto_advance(model: &UseReducerHandle<Model>, client: &LabClient) {
             // Advancing past prose must not move the stage, even if a link opened it at an earlier
             // time.
             Some((.., RequestKind::Continue)) => client.play(RequestKind::Continue),
-            Some((.., RequestKind::BackToLesson)) => client.look(RequestKind::BackToLesson),
             Some((.., ask)) => client.act(ask.clone()),
             None => {}
         }

@@ -58,9 +58,7 @@ pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
                     return event.prevent_default();
                 }
                 // A command is no series of shortcuts, wherever the focus was when it began.
-                if is_for_text(event)
-                    || begins_command(event) && terminal::take_focus(action_of(event).is_some())
-                {
+                if is_for_text(event) || begins_command(event) && terminal::take_focus() {
                     return;
                 }
                 if let Some(wanted) = move_of(event, is_still) {

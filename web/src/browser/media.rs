@@ -7,19 +7,32 @@ use yew::prelude::*;
 
 /// The media query for screens on which lesson and stage are stacked. Must match the style sheet.
 const NARROW: &str = "(max-width: 760px)";
+/// The narrow screens, without the short ones on which both still stand side by side.
+const ONE_COLUMN: &str = "(max-width: 559px), (max-width: 760px) and (min-height: 521px)";
 
 /// Hook: whether the screen is narrow; updated on resize and rotation.
 #[hook]
 pub fn use_is_narrow() -> bool {
-    let query = use_memo((), |()| window().match_media(NARROW).ok().flatten());
-    let is_narrow = {
+    use_matches(NARROW)
+}
+
+/// Hook: whether a unit has one column, with the picture in its text.
+#[hook]
+pub fn use_has_one_column() -> bool {
+    use_matches(ONE_COLUMN)
+}
+
+#[hook]
+fn use_matches(query: &'static str) -> bool {
+    let query = use_memo((), |()| window().match_media(query).ok().flatten());
+    let matches = {
         let query = query.clone();
         move || query.as_ref().as_ref().is_some_and(MediaQueryList::matches)
     };
-    let state = use_state_eq(is_narrow.clone());
+    let state = use_state_eq(matches.clone());
     let setter = state.setter();
     use_effect_with((), move |()| {
-        let on_change = move |_: &web_sys::Event| setter.set(is_narrow());
+        let on_change = move |_: &web_sys::Event| setter.set(matches());
         let listener =
             query.as_ref().as_ref().map(|query| EventListener::new(query, "change", on_change));
         move || drop(listener)

@@ -8,6 +8,7 @@
 pub mod busy;
 pub mod client;
 pub mod course;
+pub mod goal;
 pub mod history;
 pub mod model;
 pub mod moves;

@@ -32,7 +32,8 @@ impl Control {
             Control::Play => play(client, shown),
             Control::Pause => client.dispatch(Action::Pause),
             Control::Step(direction, filter) => {
-                client.look(RequestKind::Step { direction, filter })
+                client.dispatch(Action::ShowSteps(true));
+                client.look(RequestKind::Step { direction, filter });
             }
             Control::Seek(elapsed) => client.look(RequestKind::Seek { elapsed }),
             Control::CatchUp => client.look(RequestKind::CatchUp),

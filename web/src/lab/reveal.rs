@@ -6,9 +6,6 @@
 use std::sync::Arc;
 
 use hashslot_lesson::format::Block;
-use hashslot_message::sentence;
-use hashslot_view::EventCategory;
-use hashslot_view::scene::Moment;
 
 use super::progress::has_progress;
 use super::{Lesson, LessonState, Pause, RunnerRequest, StepRecord, ViewState};
@@ -66,6 +63,10 @@ impl Revealed {
     pub fn of(shown: &ViewState, hold: Option<Hold>) -> Revealed {
         let (state, is_on_branch) = (&shown.lesson, shown.branch().is_some());
         let steps = state.done.len() - hidden_steps(state);
+
+        // The lab itself holds a task, until the stage has shown the action that finished it.
+        let task = shown.level.as_ref().filter(|level| level.block != state.block);
+        let hold = hold.or(task.map(|level| Hold { block: level.block, steps }));
         if hold.is_none() && steps == state.done.len() {
             return Revealed {
                 state: state.clone(),
@@ -103,6 +104,11 @@ impl Revealed {
 /// Hides the messages and marks of a setup block that has just run, since they are not part of the
 /// lesson's narrative.
 pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
+    // A challenge has a run of its own.
+    if shown.level.as_ref().is_some_and(|level| level.challenge.is_some()) {
+        return;
+    }
+
     hide_setup_commands(lesson, shown);
     if !is_after_setup(lesson, shown) {
         return;
@@ -114,14 +120,7 @@ pub fn hide_setup(lesson: &Lesson, shown: &mut ViewState) {
     }
     shown.scene.circle = None;
     shown.scene.moment = None;
-    if has_progress(lesson, &shown.lesson) {
-        if let Some(entry) = &mut shown.now {
-            entry.sentence = sentence!("set_up", "Everything is set up.");
-            entry.category = EventCategory::Other;
-            let caption = entry.sentence.message().clone();
-            shown.scene.moment = Some(Moment { caption, ..Moment::default() });
-        }
-    } else {
+    if !has_progress(lesson, &shown.lesson) {
         (shown.now, shown.since_fault) = (None, None);
         shown.marks.clear();
         shown.commands.clear();
@@ -138,7 +137,7 @@ fn hide_setup_commands(lesson: &Lesson, shown: &mut ViewState) {
             marks.retain(|mark| mark.position != done.position);
         }
         if let Some((fault, _)) = shown.since_fault.as_mut().filter(|(it, _)| *it == done.step) {
-            *fault = t!("set-up");
+            *fault = t!("the last step");
         }
     }
 }

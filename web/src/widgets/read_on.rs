@@ -46,11 +46,23 @@ pub fn ReadOn(props: &ReadOnProps) -> Html {
     }
 }
 
+/// The height of the picture while it stays at the top of the column, as on a phone.
+pub fn pinned_height() -> f64 {
+    element(".in-text.pinned").map_or(0.0, |picture| f64::from(picture.offset_height()))
+}
+
 /// The pixels by which the card with the primary control reaches below the column.
 fn hidden_px(column: &Element) -> f64 {
-    let Some(primary) = element("#primary") else { return 0.0 };
-    let card = primary.closest(".predict, .quiz, .goal").ok().flatten();
+    /// The part of a challenge that must be in view. From there on, its own buttons are.
+    const CHALLENGE_PX: f64 = 150.0;
     let bottom = |element: &Element| element.get_bounding_client_rect().bottom();
+    if let Some(challenge) = element(".challenge") {
+        let end = challenge.get_bounding_client_rect().top() + CHALLENGE_PX;
+        return end.min(bottom(&challenge)) - bottom(column);
+    }
+
+    let Some(primary) = element("main #primary, #begin") else { return 0.0 };
+    let card = primary.closest(".card:not(.ending)").ok().flatten();
     bottom(card.as_ref().unwrap_or(&primary)) - bottom(column)
 }
 
@@ -59,6 +71,6 @@ fn read_on(column: &Element) {
     /// The height of the bar, and of a line that stays in view.
     const OVERLAP_PX: f64 = 76.0;
     const MARGIN_PX: f64 = 8.0;
-    let page = (f64::from(column.client_height()) - OVERLAP_PX).max(OVERLAP_PX);
+    let page = (f64::from(column.client_height()) - pinned_height() - OVERLAP_PX).max(OVERLAP_PX);
     column.scroll_by_with_x_and_y(0.0, page.min(hidden_px(column) + MARGIN_PX));
 }

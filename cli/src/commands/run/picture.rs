@@ -2,6 +2,7 @@
 
 use hashslot::failure::Failure;
 use hashslot::terminal::Terminal;
+use hashslot_lesson::Activity;
 
 use super::play::Play;
 use crate::diagram::{Diagram, News};
@@ -18,8 +19,8 @@ impl Play {
             return Ok(());
         }
 
-        // The tasks of a level are about keys and memory too.
-        let is_game = self.lesson.is_level() && !self.lesson.is_workshop();
+        // Tasks are about keys and memory too.
+        let is_game = self.player.activity() == Activity::Task;
         let news = if is_game { News::Data } else { News::Shape };
         match self.diagram.update_from(world, news) {
             Some(diagram) => Ok(self.screen.draw(&diagram.lines(&terminal))?),

@@ -20,8 +20,10 @@ mod player;
 mod read;
 mod run;
 mod script;
+mod sequence;
 mod stage;
 
 pub use figure::{Clock, Control, ControlKind, FigureError, LiveFigure, Value};
 pub use player::{FigurePlayer, Frame, Width};
 pub use script::{FIELD_MAX, Script};
+pub use sequence::{AuthorText, SequenceDrawing};

@@ -3,7 +3,6 @@
 use hashslot_base::{Layer, Layers, Slot, slot_of_key};
 use hashslot_message::{Locale, message};
 use hashslot_sim::World;
-use hashslot_stage::geometry::Size;
 use hashslot_stage::{
     Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, LevelOverlay, Picture, Snapshot,
     Sources, failover_sentence, visible_messages,
@@ -14,8 +13,6 @@ use hashslot_view::{ProcessStatus, Stage};
 use crate::run::Run;
 use crate::{Clock, Frame, LiveFigure, Width};
 
-/// A level keeps this height for its caption. A figure has its sentence below the picture.
-const CAPTION_HEIGHT: f64 = 30.0;
 /// With more keys than this, the bar of slots has no dots.
 const DOTS_MAX: usize = 100;
 
@@ -62,8 +59,7 @@ pub fn frame(
     let needs =
         LessonNeeds { is_level: true, has_failover: figure.has_tools, ..LessonNeeds::of(lesson) };
     let plan = LayoutPlan::of(&snapshot, &lesson.front.cluster, needs, layers);
-    let mut layout = plan.layout(Size { height: size.height + CAPTION_HEIGHT, ..size });
-    layout.caption = None;
+    let layout = plan.layout(size);
 
     let invitations = if figure.has_tools { invitations(&stage) } else { Vec::new() };
     let overlay = LevelOverlay { invitations, ..LevelOverlay::default() };
@@ -77,8 +73,8 @@ pub fn frame(
 
     let view_box = format!("0 0 {} {}", size.width, size.height);
     let drawing = Drawing { view_box, ..Picture::of(&sources).draw(&sources) };
-    let failover = failover_sentence(&sources).filter(|_| figure.has_tools);
-    let sentence = failover.map_or(note, |(_, sentence)| sentence.render(locale));
+    let failover = failover_sentence(&stage, &scene).filter(|_| figure.has_tools);
+    let sentence = failover.map_or(note, |sentence| sentence.render(locale));
     Frame { svg: drawing.into_svg(), sentence }
 }
 

@@ -42,6 +42,8 @@ mod request;
 mod response;
 pub mod revision;
 pub mod sandbox;
+#[doc(hidden)]
+pub mod sequence;
 mod served;
 mod share_link;
 #[doc(hidden)]

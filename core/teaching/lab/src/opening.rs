@@ -2,7 +2,7 @@
 
 use hashslot_base::Digest;
 use hashslot_base::nearest;
-use hashslot_lesson::format::{Colour, Lesson};
+use hashslot_lesson::format::{Colour, Diagnostic, Lesson};
 use hashslot_lesson::incident::IncidentRequest;
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_message::{Message, message};
@@ -109,7 +109,7 @@ impl Lab {
     }
 
     fn open(&mut self, opened: LabSource, file: &str, source: &str) -> ResponseKind {
-        let (player, note) = match player_of(file, source) {
+        let (player, note) = match player_of(file, source, &opened) {
             Ok(found) => found,
             Err(diagnostics) => return ResponseKind::Broken { diagnostics },
         };
@@ -171,6 +171,8 @@ impl Lab {
         workspace.restore_cursor(saved.elapsed, saved.position.filter(|_| note.is_none()));
         if workspace.player.activity().is_on_main_run() {
             workspace.end_migration(&mut fresh.viewpoint);
+        }
+        if workspace.shows_task() {
             workspace.show_present();
         }
         let answer = workspace.opened(&fresh.viewpoint, note);
@@ -181,6 +183,7 @@ impl Lab {
 
 impl Workspace {
     pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<Message>) -> ResponseKind {
+        self.check_for_dead_end();
         let (id, key) = match &self.opened {
             LabSource::Shelved { id, .. } => (Some(id.clone()), id.clone()),
             LabSource::Text { source, .. } => (None, own_key(source)),
@@ -256,22 +259,29 @@ fn is_link(source: &str) -> bool {
 
 /// Creates a player for a lesson or a saved or recorded run, with an optional notice. On failure,
 /// returns the rendered diagnostics.
-fn player_of(file: &str, source: &str) -> Result<(Player, Option<Message>), Vec<String>> {
+fn player_of(
+    file: &str,
+    source: &str,
+    opened: &LabSource,
+) -> Result<(Player, Option<Message>), Vec<String>> {
     if source.starts_with(SESSION_PREFIX) {
         let (session, ending) =
             Session::open(source).map_err(|error| vec![format!("{file}: {error}")])?;
         return Ok((Player::of_run(session), remark_on(ending)));
     }
-    match Lesson::parse(file, source) {
-        Ok(lesson) => match Player::try_new(lesson.into()) {
-            Some(player) => Ok((player, None)),
-            None => {
-                let help = "a message must arrive well within the node timeout";
-                Err(vec![format!("{file}: the cluster of this lesson does not form; {help}")])
-            }
-        },
-        Err(found) => Err(found.iter().map(|found| found.render(Colour::Plain)).collect()),
-    }
+
+    let render =
+        |found: Vec<Diagnostic>| Vec::from_iter(found.iter().map(|it| it.render(Colour::Plain)));
+    let mut lesson = Lesson::parse(file, source).map_err(render)?;
+
+    // In our own lessons, reading the picture is a fair way to an answer.
+    lesson.front.staging.is_uncovered |= matches!(opened, LabSource::Shelved { .. });
+
+    let player = Player::try_new(lesson.into()).ok_or_else(|| {
+        let help = "a message must arrive well within the node timeout";
+        vec![format!("{file}: the cluster of this lesson does not form; {help}")]
+    })?;
+    Ok((player, None))
 }
 
 /// Returns the storage key for the progress of a lesson that is not built in.

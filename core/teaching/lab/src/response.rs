@@ -23,6 +23,7 @@ use crate::authoring::RecordedStep;
 use crate::level::LevelState;
 use crate::presentation::Turn;
 use crate::sandbox::{RedisCliState, SandboxState};
+use crate::sequence::Sequence;
 use crate::served::Live;
 
 /// A response to a lab request.
@@ -226,7 +227,7 @@ pub struct ViewState {
     /// The state of the incident, if the lesson is one. While it is open, the stage, the scene and
     /// the timeline are empty.
     pub incident: Option<IncidentState>,
-    /// The state of the level, if the lesson is one.
+    /// The state of the tasks: always in a level, and in a lesson while the picture is theirs.
     #[serde(default)]
     pub level: Option<LevelState>,
     /// In a [`ResponseKind::Did`], the simulator's reason for rejecting the line, if it did.
@@ -245,9 +246,24 @@ pub struct ViewState {
     #[doc(hidden)]
     #[serde(skip)]
     pub turn: Option<Turn>,
+    /// The time from which the last action or block of steps can be watched again.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub replay_from: Option<SimDuration>,
+    /// Whether none of the author's ways reaches the open goal from the end of the attempt.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub is_dead_end: bool,
+    /// The sequence diagram that the lesson shows in place of the cards.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub sequence: Option<Sequence>,
 }
 
-binary_fields!(ViewState: client_actors, refusal, output_format, node_ids, turn);
+binary_fields!(
+    ViewState: client_actors, refusal, output_format, node_ids, turn, replay_from, is_dead_end,
+    sequence
+);
 
 impl ViewState {
     /// The current branch, unless it is the lesson's main run.

@@ -95,6 +95,9 @@ pub fn build(
         begins: session.begins_at().since(origin),
         live: None,
         turn: None,
+        replay_from: None,
+        is_dead_end: false,
+        sequence: None,
     }
 }
 

@@ -23,6 +23,8 @@ mod player;
 pub mod readable;
 pub mod reader;
 mod refusal;
+#[doc(hidden)]
+pub mod run_steps;
 mod runner;
 pub mod transcript;
 pub mod workshop;

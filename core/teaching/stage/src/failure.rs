@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use hashslot_base::SimDuration;
 use hashslot_node::Opinion;
-use hashslot_view::{NodeOnStage, ProcessStatus};
-
-use crate::Sources;
+use hashslot_view::scene::Scene;
+use hashslot_view::{NodeOnStage, ProcessStatus, Stage};
 
 /// A stage of failure detection.
 #[derive(Clone, Copy)]
@@ -19,8 +18,7 @@ pub enum Detection {
 
 impl Detection {
     /// `None` if the node runs and reaches most others, or if nobody has missed it yet.
-    pub fn of(sources: &Sources, node: &NodeOnStage) -> Option<Detection> {
-        let stage = sources.stage;
+    pub fn of(stage: &Stage, scene: &Scene, node: &NodeOnStage) -> Option<Detection> {
         let cuts = stage.faults.iter().filter(|fault| fault.is_cut && fault.from == node.port);
         if node.truth == ProcessStatus::Running && 2 * cuts.count() < stage.nodes.len() {
             return None;
@@ -34,7 +32,7 @@ impl Detection {
         if let agree @ 1.. = count(Opinion::Pfail) + count(Opinion::Fail) {
             return Some(Detection::Flagged { agree, masters, is_failed });
         }
-        let waits = sources.scene.nodes.iter().filter_map(|observer| {
+        let waits = scene.nodes.iter().filter_map(|observer| {
             let (_, waited) = observer.opinions.awaits.filter(|(port, _)| *port == node.port)?;
             Some((waited, SimDuration::from_millis(observer.opinions.timeout_ms)))
         });

@@ -32,6 +32,7 @@ pub mod comparison;
 mod cover;
 mod description;
 mod draw;
+mod failover_sentence;
 mod failure;
 mod figure;
 pub mod geometry;
@@ -48,9 +49,8 @@ mod text;
 mod units;
 
 pub use cover::Cover;
-pub use draw::{
-    Drawing, Lane, NodeCard, Picture, failover_sentence, placement_panel, shapes, visible_messages,
-};
+pub use draw::{Drawing, Lane, NodeCard, Picture, placement_panel, shapes, visible_messages};
+pub use failover_sentence::failover_sentence;
 pub use figure::Figure;
 pub use layout::{
     ColumnEntry, Columns, Density, FailureDomain, Layout, LayoutPlan, LessonNeeds, Metrics,

@@ -96,8 +96,6 @@ pub struct Sources<'a> {
     pub observed: Option<&'a ObservedCluster>,
     /// The overlay of the game level, if the lesson is a level.
     pub level: Option<&'a LevelOverlay>,
-    /// A level's sentence on what has happened. One about a running failover replaces it.
-    pub caption: Option<&'a str>,
     /// The number of external client connections, if the simulated cluster is served over TCP.
     pub connections: Option<u32>,
     /// In a large cluster, the port of a node whose shard is shown in detail; `None` for the first.
@@ -131,7 +129,6 @@ impl<'a> Sources<'a> {
             real_nodes: &[],
             observed: None,
             level: None,
-            caption: None,
             connections: None,
             chosen: None,
         }

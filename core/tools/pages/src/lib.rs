@@ -36,7 +36,6 @@ mod plain_text;
 mod recording;
 mod search_index;
 mod site;
-mod steps;
 mod texts;
 mod versions;
 

@@ -6,10 +6,11 @@ use std::ops::Range;
 use hashslot_figure::LiveFigure;
 use hashslot_lab::reading::FIGURE_TAG;
 use hashslot_lesson::format::{Block, Inline, Lab, Markdown, Node, Predict, Quiz, WrittenMove};
+use hashslot_lesson::run_steps as steps;
 
 use crate::anchors::Anchors;
 use crate::figure::{Figure, live};
-use crate::{Article, Solutions, plain_text, steps};
+use crate::{Article, Solutions, plain_text};
 
 /// The tag of a fenced block with error replies, which the page replaces by the doctor's causes.
 const DOCTOR_TAG: &str = "doctor";

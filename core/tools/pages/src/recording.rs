@@ -8,10 +8,11 @@ use std::ops::Range;
 use hashslot_lab::reading::PageId;
 use hashslot_lesson::StepRecord;
 use hashslot_lesson::format::{BlockTarget, Lesson, Stage, Version};
+use hashslot_lesson::run_steps as steps;
 use hashslot_sim::step::Line;
 use serde::{Deserialize, Serialize};
 
-use crate::{steps, texts};
+use crate::texts;
 
 /// The output of real servers for the first steps of a lesson.
 #[derive(Debug)]

@@ -76,7 +76,8 @@ impl Run {
         self
     }
 
-    /// Plays an action of a level frame by frame. Returns the texts of all frames.
+    /// Plays an action of a level frame by frame. Returns the texts of all frames, each followed
+    /// by its sentence on the failover.
     fn act(&mut self, lines: &[&str]) -> Vec<String> {
         let lines = lines.iter().map(|&line| line.to_owned()).collect();
         self.shown = self.page.shown(RequestKind::Level(LevelRequest::Act(lines)));
@@ -85,6 +86,8 @@ impl Run {
             self.shown = self.page.shown(RequestKind::Advance);
             self.check.assert_legible(&self.shown);
             texts.extend(self.texts());
+            let caption = hashslot_stage::failover_sentence(&self.shown.stage, &self.shown.scene);
+            texts.extend(caption.map(|caption| caption.english()));
         }
         texts
     }

@@ -84,7 +84,6 @@ impl StageCheck {
             hides_slots: self.lesson.task(level.block).is_some_and(|task| task.hides_slots),
             ..LevelOverlay::default()
         });
-        let caption = level.and_then(|level| Some(level.caption.as_ref()?.english()));
         let snapshot = Snapshot {
             stage: &shown.stage,
             scene: &shown.scene,
@@ -103,7 +102,6 @@ impl StageCheck {
             cover: cover.as_ref(),
             has_caches: needs.has_caches,
             level: overlay.as_ref(),
-            caption: caption.as_deref(),
             chosen: speaker.map(|port| port.number()),
             ..Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &EstimatedWidths)
         };

@@ -380,11 +380,12 @@ fn the_stored_draft_of_format_1_opens() {
 }
 
 #[test]
-fn a_step_of_a_level_does_not_become_a_prediction() {
+fn a_prediction_turns_a_level_into_a_lesson_with_tasks() {
     let level = BuiltinLesson::find("one-server-is-too-small").unwrap().source;
     let line = level.lines().position(|line| line.starts_with("7000> ")).unwrap() + 1;
-    let refusal = authoring::edit(level, line, &Action::PredictStep).err().unwrap();
-    assert!(refusal.contains("A level has only tasks"), "{refusal}");
+    let edited = authoring::edit(level, line, &Action::PredictStep).unwrap();
+    let lesson = Lesson::parse("t.md", &edited.text).unwrap();
+    assert!(lesson.has_tasks() && !lesson.is_level());
 }
 
 #[test]
@@ -465,8 +466,12 @@ fn a_recording_that_is_no_task_says_why() {
     assert_has(&why(tour(), &["$ run 1s"]), &["Do something first"]);
     assert_has(&why(tour(), &["$ kill 7001", "$ restart 7001"]), &["not a task yet"]);
     assert_has(&why(NEW_LEVEL, &["$ kill 7001"]), &["Put the cursor above it"]);
+}
+
+#[test]
+fn a_task_is_recorded_below_a_goal() {
     let lesson = add(NEW_LESSON, &["$ kill 7001"], Action::Goal);
-    assert_has(&why(&lesson, &["$ kill 7001"]), &["Keep this as a goal"]);
+    assert_has(&add(&lesson, &["$ kill 7001"], Action::Task), &["```goal", "```level-task"]);
 }
 
 #[test]

@@ -217,3 +217,14 @@ fn a_field_must_be_able_to_finish_its_task() {
     assert!(task("SET loan:2 ___").contains("no button or field sends this command"));
     assert_eq!([task("SET loan:1 ___"), task("set loan:___ Ann")], ["", ""]);
 }
+
+#[test]
+fn a_setting_that_is_corrected_counts_as_one_move() {
+    let level = hashslot_lab::BuiltinLesson::find("sell-the-seat-twice").unwrap();
+    let set = |name, value| format!("all> CONFIG SET min-replicas-{name} {value}");
+    let mut player = begun(level.source);
+    for line in [set("to-write", 1), set("max-lag", 1), set("max-lag", 4)] {
+        play(&mut player, &line);
+    }
+    assert_eq!(day(&mut player), 3);
+}

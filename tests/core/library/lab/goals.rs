@@ -1,11 +1,14 @@
-//! The goals of the built-in lessons: time passes by itself, and the result stays on display.
+//! The goals of the built-in lessons: time passes by itself, a miss gets an answer, and the result
+//! stays on display.
 
 use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ViewState};
 use hashslot_core::lesson::{Block, Goal, Lesson, RunnerRequest};
 use hashslot_core::sim::step::Step;
 use hashslot_core::view::ProcessStatus;
 use hashslot_core_tests::test_lab::{TestLab, has_done};
+use hashslot_lab::level::LevelRequest;
 use hashslot_lesson::format::Move;
+use hashslot_lesson::goal::NearMiss;
 
 fn is_at_goal(shown: &ViewState) -> bool {
     matches!(shown.lesson.ask, RunnerRequest::Goal { .. })
@@ -45,6 +48,7 @@ fn solve(page: &mut TestLab, goal: &Goal) -> ViewState {
             false => page.shown(RequestKind::Do { line: written.what.to_string() }),
         };
         shown = page.present();
+        assert!(!shown.is_dead_end && shown.lesson.near_miss.is_none(), "line {}", written.line);
         assert!(!shown.lesson.is_out_of_steps || is_reached(&shown), "line {}", written.line);
     }
     shown
@@ -67,14 +71,64 @@ fn no_goal_needs_a_wait_after_a_step() {
     assert_eq!(missed, [""; 0]);
 }
 
+/// Opens the goal "Cause a stale read".
+fn at_the_stale_read() -> TestLab {
+    let builtin = BUILTIN_LESSONS.iter().find(|lesson| lesson.id == "redirects").unwrap();
+    let blocks = Lesson::parse(builtin.file, builtin.source).unwrap().blocks;
+    let block = blocks.iter().rposition(|block| matches!(block, Block::Goal(_))).unwrap();
+    let mut page = TestLab::at(builtin.id);
+    page.play_until(|shown| shown.lesson.block == block);
+    page.present();
+    page
+}
+
+fn after(page: &mut TestLab, line: &str) -> ViewState {
+    page.print(line);
+    page.present()
+}
+
+fn undo(page: &mut TestLab) -> ViewState {
+    page.shown(RequestKind::Level(LevelRequest::Undo));
+    page.present()
+}
+
 #[test]
-fn time_waits_for_the_second_step_of_a_race() {
+fn time_passes_after_a_wrong_cut_as_after_the_right_one() {
     let mut page = at_the_election();
     let before = page.show().present;
-    page.print("$ cut 7000 <-> 7002");
-    assert_eq!(page.present().present, before);
-    page.print("$ cut 7000 <-> 7004");
-    assert!(is_reached(&page.present()));
+    let failed = after(&mut page, "$ cut 7000 <-> 7002");
+    assert!(failed.present > before && !is_reached(&failed));
+
+    assert_eq!(undo(&mut page).lesson.spent, 0);
+    assert!(is_reached(&after(&mut page, "$ cut 7000 <-> 7004")));
+    page.reopened();
+}
+
+#[test]
+fn a_dead_end_says_so_and_undo_takes_back_one_move() {
+    let mut page = at_the_stale_read();
+    assert!(!after(&mut page, "$ cut 7001 <-> 7004").is_dead_end, "the right cut can follow");
+    assert!(after(&mut page, "7000> SET hello moon").is_dead_end, "7003 has the new value");
+    page.reopened();
+
+    let undone = undo(&mut page);
+    assert!(!undone.is_dead_end && undone.lesson.spent == 1);
+    for line in ["$ cut 7000 <-> 7003", "7000> SET hello moon"] {
+        assert!(!after(&mut page, line).is_dead_end);
+    }
+    assert!(is_reached(&after(&mut page, "7003> GET hello")));
+}
+
+#[test]
+fn a_near_miss_says_which_part_is_wrong() {
+    for (line, miss) in [
+        ("7003> GET hello", Some(NearMiss::TooEarly)),
+        ("7000> SET hello sun", Some(NearMiss::OtherCommand)),
+        ("7001> SET hello moon", Some(NearMiss::OtherReply)),
+        ("7000> DBSIZE", None),
+    ] {
+        assert_eq!(after(&mut at_the_stale_read(), line).lesson.near_miss, miss, "{line}");
+    }
 }
 
 #[test]

@@ -174,7 +174,6 @@ fn the_mistakes_of_a_task_are_named() {
         (">= 1", "= 0", "this task is done by waiting"),
         ("kill 7000", "pause 7000", "the solution uses something that is no tool"),
         ("tools: stop", "field: Name\n  > SET a b", "a field whose text is not used"),
-        ("kill 7000", "kill 7000\n```\n\n```look\nevents", "this block cannot be in a level"),
     ] {
         let found = level_with(&good.replace(old, new));
         assert!(found.contains(message), "{new}: {found}");

@@ -197,7 +197,7 @@ fn the_cluster_can_be_queried_during_the_outage_and_the_epoch_is_the_students_ow
     assert_eq!(student.task(), 4);
     student.run("sleep 20");
 
-    student.fails("7", "another number than 7");
+    student.fails("7", "7 is not the number");
     student.run("8");
     assert_eq!(student.task(), 6);
 }

@@ -116,7 +116,9 @@ impl Viewer {
     /// Draws the cards.
     pub fn draw(&self, size: Size, cover: Option<&Cover>) -> Part {
         let (setup, snapshot) = (StageSetup::of(&self.lesson, false), self.snapshot());
-        let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, setup.layers);
+        let framing = self.lesson.framing_at(self.shown.lesson.block);
+        let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, setup.layers)
+            .limited_to(framing.map_or(&[], |framing| &framing.nodes));
         let (layout, staging) = (plan.layout(size), (&self.lesson.front.staging, setup.layers));
         let sources = Sources {
             messages: &visible_messages(&self.shown.scene, setup.layers),
@@ -161,7 +163,9 @@ fn answer(lab: &mut Lab, ask: RequestKind) -> ResponseKind {
 
 fn state_in(answer: ResponseKind) -> ViewState {
     match answer {
-        ResponseKind::Shown(shown) | ResponseKind::Opened { shown, .. } => *shown,
+        ResponseKind::Shown(shown)
+        | ResponseKind::Opened { shown, .. }
+        | ResponseKind::Did { shown, .. } => *shown,
         other => panic!("{other:?}"),
     }
 }

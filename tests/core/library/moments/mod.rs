@@ -2,6 +2,7 @@
 
 mod covers;
 mod drawn;
+mod framing;
 mod topics;
 
 use hashslot_core::base::{Layer, SimRng};

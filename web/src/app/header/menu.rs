@@ -41,8 +41,6 @@ pub struct Props {
     pub page: Option<String>,
     /// The buttons that the open screen keeps here.
     pub tools: Html,
-    /// The list of runs, if the timeline does not have it.
-    pub runs: Option<Html>,
 }
 
 #[component]
@@ -86,14 +84,6 @@ pub fn Menu(props: &Props) -> Html {
                 <li class="beginnings">{ props.tools.clone() }{ tools(props, &client) }</li>
                 { list(Scope::Near) }
                 { link(lesson_list(), t!("All lessons"), t!("Chapters, and your progress")) }
-                if let Some(runs) = props.runs.clone() {
-                    <li>
-                        <div class="runs" role="group" aria-label={t!("Runs")}>
-                            <p class="kind">{ t!("What you have tried") }</p>
-                            { runs }
-                        </div>
-                    </li>
-                }
                 if let Some(page) = props.page.clone() {
                     <li>
                         <a class="to-reading" href={page}>

@@ -17,14 +17,12 @@ use crate::browser::locale::{course_page, lesson_list, plain, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::course::{self, Entry, Part, is_introductory};
 use crate::lab::model::{Action, Arrival, Editor, PageMode, Sheet};
-use crate::lab::playback::Control;
 use crate::lab::route::Route;
 use crate::lab::worlds::{ServerMode, Worlds};
 use crate::lab::{Lesson, ViewState, reading};
 use crate::screens::class::{ClassTools, use_mode};
 use crate::widgets::brand::brand;
 use crate::widgets::stars;
-use crate::widgets::timeline::lanes;
 use course_list::is_finished;
 use menu::{Menu, tool};
 use study_button::study_button;
@@ -43,8 +41,6 @@ pub struct Props {
     /// The engine version that the worker reported; `None` until it responds.
     pub engine: Option<AttrValue>,
     pub shown: Option<Rc<ViewState>>,
-    /// Whether a student plays a lesson, whose terminal and runs wait in the menu.
-    pub is_in_lesson: bool,
     pub worlds: Worlds,
     pub mode: PageMode,
     /// The stars that the user has just got in the open level.
@@ -65,7 +61,9 @@ pub fn Header(props: &Props) -> Html {
         Some(at) => t!("Level {number} of {total}", number = at + 1, total = levels.len()),
         None => t!("Course"),
     };
-    let course = if props.is_in_lesson { lesson_list() } else { course_page() };
+    let is_listed = lesson.is_some_and(|it| !it.has_tasks())
+        && props.shown.as_ref().is_some_and(|it| it.incident.is_none() && it.sandbox.is_none());
+    let course = if is_listed { lesson_list() } else { course_page() };
     let bar = lesson.zip(props.block).map(|(lesson, block)| match level {
         Some(at) => {
             let is_over = lesson.challenge().is_none() && block >= lesson.blocks.len();
@@ -84,19 +82,8 @@ pub fn Header(props: &Props) -> Html {
     let is_newcomer = lesson.and(props.open.as_deref()).is_some_and(is_introductory);
     let elapsed = props.shown.as_ref().map_or(SimDuration::ZERO, |shown| shown.elapsed);
     let experiments = study_button(&client, elapsed);
-    let waiting_tools = html! {
-        <>
-            if props.is_in_lesson {
-                { tool(&client, "open-terminal", t!("Terminal"), Action::WidenTerminal(true)) }
-            }
-            if is_calm && !is_newcomer && !is_in_class { { experiments.clone() } }
-        </>
-    };
-    let runs = props.shown.clone().filter(|shown| props.is_in_lesson && shown.lanes.len() > 1);
-    let runs = runs.map(|shown| {
-        let (client, at) = (client.clone(), shown.clone());
-        lanes::rows(&shown, &Callback::from(move |it: Control| it.execute(&client, Some(&at))))
-    });
+    let waiting_tools =
+        html! { if is_calm && !is_newcomer && !is_in_class { { experiments.clone() } } };
     html! {
         <header class={classes!("top", level.map(|_| "of-level"))}>
             { brand((!is_in_class).then(course_page)) }
@@ -133,7 +120,7 @@ pub fn Header(props: &Props) -> Html {
                 is_learning={props.mode.is_learning()}
                 can_reload={!matches!(props.mode, PageMode::Doctor(_) | PageMode::Copy(_))}
                 engine={props.engine.clone()} arrival={props.arrival.clone()}
-                worlds={props.worlds.clone()} can_restart={is_calm} tools={waiting_tools} {runs}
+                worlds={props.worlds.clone()} can_restart={is_calm} tools={waiting_tools}
                 key={props.open.as_deref().unwrap_or_default().to_owned()} />
         </header>
     }

@@ -43,9 +43,11 @@ pub enum Action {
     Status(AttrValue),
     OpenTab(Option<Tab>),
     OpenSheet(Option<Sheet>),
-    /// Opens or closes the terminal. A prompt that is always there takes the focus instead.
+    /// Opens or closes the terminal. One that is always there takes the focus instead.
     ToggleTerminal,
     ShowTerminal(bool),
+    /// Opens or closes "Step by step".
+    ShowSteps(bool),
     /// Opens the terminal as wide as the page, or makes it as wide as the column again.
     WidenTerminal(bool),
     /// Opens and focuses the terminal, and connects it to this node, if any.

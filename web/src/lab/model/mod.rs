@@ -216,16 +216,24 @@ impl Model {
         self.panels.tab.filter(|_| !self.is_investigating())
     }
 
-    /// Whether a student plays a lesson, whose screen keeps its tools behind the menu.
-    pub fn is_in_lesson(&self) -> bool {
-        self.mode.is_learning()
-            && self.lesson.is_some()
-            && matches!(self.activity(), Activity::Lesson)
+    /// Whether a student plays a unit, whose screen keeps its tools behind "Step by step".
+    pub fn is_in_unit(&self) -> bool {
+        self.mode.is_learning() && self.lesson.is_some() && !self.is_sandbox()
     }
 
-    /// Whether the terminal is one line at the foot of the lesson, whose text shows the replies.
-    pub fn has_prompt_line(&self) -> bool {
-        self.is_in_lesson() && !self.panels.is_presenting && !self.panels.is_terminal_open
+    /// Whether the moments, the timeline and Why are in view.
+    pub fn shows_steps(&self) -> bool {
+        // On a run of their own, the learner needs the timeline to let time pass.
+        let state = self.shown.as_ref().map(|shown| &shown.lesson);
+        let is_away = state.is_some_and(|it| it.pause == Pause::Away && !it.shows_result);
+        let is_asked_for =
+            self.panels.shows_steps || self.panels.tab.is_some() && !self.is_workshop();
+        !self.is_investigating() && (is_asked_for || is_away || !self.has_transport())
+    }
+
+    /// Whether the caption has the few buttons for playback that replace the timeline.
+    pub fn has_transport(&self) -> bool {
+        self.is_in_unit() || self.is_level()
     }
 
     /// Whether the sandbox is open.
@@ -238,7 +246,7 @@ impl Model {
         self.shown.as_ref().is_some_and(|shown| shown.workshop().is_some())
     }
 
-    /// Whether a level is open.
+    /// Whether the picture is that of a task, as it always is in a level.
     pub fn is_level(&self) -> bool {
         self.activity().is_level()
     }

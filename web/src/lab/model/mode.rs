@@ -95,6 +95,7 @@ impl PageMode {
 #[derive(Clone, Copy)]
 pub enum Activity<'a> {
     Lesson,
+    /// A task of a level, a workshop or a lesson, or the text about its result.
     Level(&'a LevelState),
     Incident(&'a IncidentState),
     Sandbox(&'a SandboxState),

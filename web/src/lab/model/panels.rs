@@ -11,6 +11,8 @@ pub struct Panels {
     pub is_terminal_open: bool,
     pub is_terminal_wide: bool,
     pub is_presenting: bool,
+    /// Whether the learner or the author has opened "Step by step".
+    pub shows_steps: bool,
     /// The open modal dialog.
     pub sheet: Option<Sheet>,
     /// The targets highlighted on the stage, by a `look` block or the Why tab.

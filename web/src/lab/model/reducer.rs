@@ -54,7 +54,9 @@ impl Reducible for Model {
                 }
             }
             Action::Polled(answer) => model.apply_poll(answer),
-            Action::Play if model.hold.is_some() || model.is_level() => model.follow(),
+            Action::Play if model.hold.is_some() || model.is_level() || !model.shows_steps() => {
+                model.follow()
+            }
             Action::Play => {
                 model.start_playback();
                 model.run_sandbox();
@@ -77,7 +79,7 @@ impl Reducible for Model {
             Action::Status(text) => model.note = Some(text),
             Action::OpenTab(tab) => model.panels.tab = tab,
             Action::OpenSheet(sheet) => model.panels.sheet = sheet,
-            Action::ToggleTerminal if model.has_prompt_line() || model.is_workshop() => {
+            Action::ToggleTerminal if model.is_workshop() => {
                 model.tell_terminal(TerminalInput::Connect(None));
             }
             Action::ToggleTerminal => {
@@ -86,6 +88,10 @@ impl Reducible for Model {
             // In a presentation the terminal covers the stage, so only the presenter opens it.
             Action::ShowTerminal(is_open) => {
                 model.panels.is_terminal_open = is_open && model.turn().is_none();
+            }
+            Action::ShowSteps(is_open) => {
+                model.panels.shows_steps = is_open;
+                model.panels.tab = model.panels.tab.filter(|_| is_open);
             }
             Action::WidenTerminal(is_wide) => {
                 model.panels.is_terminal_open = true;
@@ -130,8 +136,7 @@ impl Model {
         let is_echo = matches!(input, TerminalInput::Echo { .. });
         // The sandbox's terminal follows the lab's log, which has these lines too.
         if !(is_echo && self.is_sandbox()) {
-            self.panels.is_terminal_open |=
-                !is_echo && !self.has_prompt_line() && !self.is_workshop();
+            self.panels.is_terminal_open |= !is_echo && !self.is_workshop();
             self.terminal_queue.push(input);
         }
     }
@@ -188,6 +193,9 @@ impl Model {
             ResponseKind::Version { version } => self.engine = Some(version.into()),
             ResponseKind::Lessons(lessons) => self.lessons = Rc::new(lessons),
             ResponseKind::Opened { lesson, key, mut shown, note, .. } => {
+                // A saved run, or a link into the past, is opened in order to be stepped through.
+                let has_only_text = lesson.blocks.iter().all(|block| block.is_text());
+                self.panels.shows_steps = has_only_text || !shown.is_caught_up;
                 self.lesson = Some(lesson);
                 self.key = Some(key.into());
                 if let PageMode::Editor { previews, .. } = &mut self.mode {
@@ -270,6 +278,9 @@ impl Model {
         if let Some(lesson) = &self.lesson {
             hide_setup(lesson, &mut shown);
         }
+        if shown.is_caught_up && shown.turn.is_none() && !self.shows_steps() {
+            shown.scene.come_to_rest();
+        }
         self.hold = self.hold.filter(|_| shown.turn.is_none()).and_then(|hold| hold.follow(&shown));
         let stops = match self.is_following {
             true => shown.is_caught_up,
@@ -322,7 +333,7 @@ impl Model {
 
     fn hold_for(&self, answer: &ResponseKind) -> Option<Hold> {
         let ResponseKind::Shown(after) = answer else { return None };
-        Hold::begin(&self.shown.as_ref().filter(|_| !self.is_level())?.lesson, &after.lesson)
+        Hold::begin(&self.shown.as_ref().filter(|_| after.level.is_none())?.lesson, &after.lesson)
     }
 
     /// Starts playing the outcome of the learner's last action.

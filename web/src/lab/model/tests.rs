@@ -96,15 +96,3 @@ fn the_terminal_gets_every_request_since_the_last_render_once() {
     let model = model.reduce(Action::Connect(None));
     assert_eq!(model.terminal_queue.take(), [TerminalInput::Connect(None)]);
 }
-
-#[test]
-fn a_lesson_keeps_its_one_line_prompt_until_the_learner_asks_for_the_terminal() {
-    let open = RequestKind::Open { lesson: "redirects".to_owned() };
-    let model = after(Rc::new(Model::default()), &mut Lab::default(), open);
-    let model = model.reduce(Action::Connect(Some(7001))).reduce(Action::ToggleTerminal);
-    assert!(model.has_prompt_line());
-
-    let model = model.reduce(Action::WidenTerminal(true));
-    assert!(!model.has_prompt_line());
-    assert!(model.reduce(Action::Escape).has_prompt_line());
-}

@@ -51,7 +51,7 @@ fn refusal(class: &Class, model: &Model) -> Option<Html> {
     let (refusal, state) = (class.state.account.refusal?, class.state.dispatcher());
     let button = match refusal {
         // A guess has no point to lose.
-        Refusal::AlreadyAnswered if model.is_level() => return None,
+        Refusal::AlreadyAnswered if has_guesses(model) => return None,
         Refusal::NoSuchLesson | Refusal::InvalidVote | Refusal::Unreadable => reload(),
         _ => html! {
             <button class="close" type="button" aria-label={t!("Close this notice")}
@@ -63,7 +63,7 @@ fn refusal(class: &Class, model: &Model) -> Option<Html> {
 
 /// The banner of a lesson that shows other answers than those that count.
 fn uncounted(class: &Class, model: &Model) -> Option<Html> {
-    let key = class.own_lesson().filter(|_| !model.is_level())?;
+    let key = class.own_lesson().filter(|_| !has_guesses(model))?;
     let shown = answers(key, model.lesson.as_ref()?, &model.shown.as_ref()?.lesson);
     let count = shown.iter().filter(|answer| class.state.account.is_uncounted(answer)).count();
     let text = tn!(
@@ -72,6 +72,10 @@ fn uncounted(class: &Class, model: &Model) -> Option<Html> {
         "{count} answers on this page are not counted: they were late, or not your first."
     );
     (count > 0).then(|| notice(text, Html::default()))
+}
+
+fn has_guesses(model: &Model) -> bool {
+    model.lesson.as_ref().is_some_and(|lesson| lesson.is_level())
 }
 
 fn reload() -> Html {

@@ -9,7 +9,7 @@ use super::{Class, Mode};
 use crate::browser::dom::{element, scroll_to};
 use crate::lab::client::LabClient;
 use crate::lab::course::Entry;
-use crate::lab::model::{Activity, Model};
+use crate::lab::model::Model;
 use crate::lab::navigation::navigate;
 use crate::lab::{RequestKind, RunnerRequest};
 
@@ -35,11 +35,11 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
     });
 
     let target = target.filter(|place| class.lesson.as_deref() == Some(&place.lesson));
-    let is_led = match model.activity() {
-        Activity::Lesson | Activity::Sandbox(_) => true,
-        // Each student plays these at their own pace.
-        Activity::Level(_) | Activity::Incident(_) => false,
-    };
+    // Each student plays a level, an incident and a challenge at their own pace.
+    let is_led = model.lesson.as_ref().zip(model.shown.as_ref()).is_some_and(|(lesson, shown)| {
+        let is_at_challenge = lesson.challenge().is_some_and(|it| it.0 <= shown.lesson.block);
+        !lesson.is_level() && shown.incident.is_none() && !is_at_challenge
+    });
     let open = target.zip(model.shown.as_ref().filter(|_| is_led));
     let step = open.and_then(|(target, shown)| {
         let is_vote_open = target.block == shown.lesson.block
@@ -47,11 +47,11 @@ pub fn use_following(class: &Class, model: &Model, client: &LabClient, course: &
                 shown.lesson.ask,
                 RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. }
             );
-        let step = match model.hold {
+        let step = match model.revealed()?.is_held {
             // The projector has moved on, so the rest of the playback is skipped.
-            Some(_) if is_vote_open => Some(RequestKind::CatchUp),
-            Some(_) => target.is_ahead_of(&shown.lesson).then_some(RequestKind::CatchUp),
-            None => state.account.step_towards(target, &shown.lesson),
+            true if is_vote_open => Some(RequestKind::CatchUp),
+            true => target.is_ahead_of(&shown.lesson).then_some(RequestKind::CatchUp),
+            false => state.account.step_towards(target, &shown.lesson),
         };
         Some((step?, shown.lesson.block, shown.lesson.ask.clone()))
     });

@@ -32,7 +32,6 @@ use yew::prelude::*;
 use crate::browser::locale;
 use crate::lab::course;
 pub use foot::foot;
-pub use hand_in::HandInButton;
 pub use poll::Poll;
 pub use question::Question;
 pub use root::ClassRoot;

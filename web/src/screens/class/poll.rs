@@ -152,7 +152,7 @@ fn verdict(props: &Props, tally: &Tally) -> Html {
     let body = match (&props.verdict, &props.block) {
         (Some(RunnerRequest::Verdict { got, right, .. }), Block::Predict(predict)) => html! {
             <>
-                <p>{ lead(*right, None) }</p>
+                <p>{ lead(*right, None, got) }</p>
                 { rest_of_reply(predict, *right, got) }
                 { for popular.map(|option| wrong_prediction(props, predict, option)) }
             </>

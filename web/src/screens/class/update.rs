@@ -57,7 +57,8 @@ pub fn use_current_text(class: &Class, model: &Model, client: &LabClient) {
 pub fn use_recall(class: &Class, model: &Model, client: &LabClient) {
     let is_student = class.state.mode().is_some_and(|mode| mode != Mode::Teaching);
     let key = class.own_lesson().filter(|_| is_student).map(str::to_owned);
-    let is_fresh = model.is_level() && model.arrival == Arrival::Anew && model.actions == 0;
+    let is_level = model.lesson.as_ref().is_some_and(|lesson| lesson.is_level());
+    let is_fresh = is_level && model.arrival == Arrival::Anew && model.actions == 0;
     let on_send = class.on_send.clone();
     use_effect_with((key.clone(), class.state.connections), move |(key, _)| {
         let Some(key) = key else { return };

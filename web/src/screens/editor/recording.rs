@@ -18,11 +18,9 @@ const LINES_MAX: usize = 4;
 /// The id, the name and the explanation of a button, and the action that it makes of the steps.
 type Use = (&'static str, &'static str, &'static str, fn(Vec<String>) -> EditAction);
 
-/// The number of [`USES`] that a level can have.
-const LEVEL_USES: usize = 2;
 const USES: [Use; 5] = [
     ("as-steps", "Steps", "Students run them, and see the output.", EditAction::Steps),
-    ("as-task", "A task", "Students do this in a level.", EditAction::Task),
+    ("as-task", "A task", "Students do this, and it stays.", EditAction::Task),
     ("as-prediction", "A prediction", "Students guess the last answer.", EditAction::Prediction),
     ("as-goal", "A goal", "Students must reach this state.", EditAction::Goal),
     ("as-incident", "An incident", "Students repair this, in a new draft.", EditAction::Incident),
@@ -36,7 +34,6 @@ pub struct Props {
     pub moment: (u32, Option<Run>),
     /// Why the last action failed, or what is being done.
     pub message: Html,
-    pub is_level: bool,
     pub on_action: Callback<EditAction>,
     pub on_cancel: Callback<()>,
 }
@@ -87,7 +84,6 @@ pub fn Recording(props: &Props) -> Html {
             </div>
         }
     };
-    let uses = if props.is_level { LEVEL_USES } else { USES.len() };
     let choice = |(id, name, about, action): Use| {
         let lines = lines.clone();
         let onclick = props.on_action.reform(move |_| action(lines.clone()));
@@ -120,7 +116,7 @@ pub fn Recording(props: &Props) -> Html {
             }
             { props.message.clone() }
             <h3>{ "Keep this as" }</h3>
-            <div class="uses">{ for USES.into_iter().take(uses).map(choice) }</div>
+            <div class="uses">{ for USES.into_iter().map(choice) }</div>
         </section>
     }
 }

@@ -113,7 +113,7 @@ pub fn Workbench(props: &Props) -> Html {
             </section>
             if state.is_recording {
                 <Recording start={state.record_request()} moment={(props.actions, props.run)}
-                    message={message(&state, &send)} is_level={state.text.contains("```level-")}
+                    message={message(&state, &send)}
                     on_cancel={send.reform(|()| Event::Record(false))}
                     on_action={send.reform(|action| Event::Apply(Some(action)))} />
             } else if props.lesson.is_none() && has_mistakes {

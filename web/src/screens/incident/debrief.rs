@@ -57,7 +57,7 @@ pub fn view(
                     { t!("Watch a solution") }
                 </button>
             </p>
-            <div class="lesson-block"><Prose text={debrief.text.clone()} /></div>
+            <Prose text={debrief.text.clone()} />
             { steps(t!("The hidden steps"), faults) }
             { steps(t!("The steps of a solution"), debrief.solution.iter()) }
             <p class="buttons">

@@ -3,8 +3,8 @@
 //! The lab withholds the cause while an incident is open, so these components only show what they
 //! get: the task, the nodes as far as they are known, the question for the cause, and the debrief.
 
+mod card;
 mod cause;
-mod column;
 mod debrief;
 mod known_nodes;
 mod programs;
@@ -16,7 +16,7 @@ use yew::prelude::*;
 use crate::lab::RequestKind;
 use crate::lab::client::LabClient;
 use crate::lab::model::{Action, TerminalInput};
-pub use column::IncidentColumn;
+pub use card::IncidentCard;
 pub use known_nodes::KnownNodes;
 
 /// A click handler that enters `line` in the terminal.

@@ -35,7 +35,7 @@ pub fn view(incident: &IncidentState, client: &LabClient) -> Html {
             } else {
                 <blockquote id="symptom">{ prose(&incident.symptom) }</blockquote>
             }
-            <section class="card goal" aria-label={t!("Your task")}>
+            <section class="card goal open" aria-label={t!("Your task")}>
                 <span class="kind">{ t!("The check will try this") }</span>
                 <ul class="checks">{ for checks }</ul>
                 if has_failed {

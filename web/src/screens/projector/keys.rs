@@ -25,6 +25,18 @@ pub fn on_key(
         return closes;
     }
 
+    // A remote's other buttons: start, which would reload the page, and blank the screen.
+    let is_blank = set_blank(false);
+    match event.key().as_str() {
+        "F5" => return true,
+        "." | "b" | "B" if !is_for_text(event) => {
+            set_blank(!is_blank);
+            return true;
+        }
+        _ if is_blank => return true,
+        _ => {}
+    }
+
     let is_free = !is_for_text(event) && !is_for_control(event);
     let is_arrow_free = is_free || element(".turn-top :focus").is_some();
     let direction = match event.key().as_str() {
@@ -53,6 +65,15 @@ pub fn on_key(
         Direction::Forward => client.act(RequestKind::PlayOn),
     }
     true
+}
+
+/// Blanks the screen, or shows it again. Returns whether it was blank.
+fn set_blank(is_blank: bool) -> bool {
+    let Some(heading) = element(".turn-top") else { return false };
+    let was_blank = heading.has_attribute("data-blank");
+    // The name is a valid one.
+    heading.toggle_attribute_with_force("data-blank", is_blank).ok();
+    was_blank
 }
 
 /// Scrolls a slide that is too long even in the smallest type. Returns whether it has moved.

@@ -19,7 +19,7 @@ use crate::lab::course::Entry;
 use crate::lab::model::{Action, Activity, Model, PageMode};
 use crate::lab::{Lesson, RequestKind, ViewState};
 use crate::screens::class::{ClassTools, Mode, use_mode};
-use crate::screens::lesson::use_highlights;
+use crate::screens::unit::use_highlights;
 use crate::widgets::prose::inline_md;
 use crate::widgets::stage::duration;
 pub use keys::on_key;
@@ -37,7 +37,9 @@ pub struct SwitchProps {
 /// Renders the component that begins and ends the lab's presentation as the model asks.
 pub fn switch(model: &Model) -> Html {
     let has_turns = match model.activity() {
-        Activity::Lesson | Activity::Level(_) => model.lesson.is_some() && !model.is_workshop(),
+        Activity::Lesson | Activity::Level(_) => {
+            model.lesson.as_ref().is_some_and(|lesson| !lesson.is_workshop())
+        }
         Activity::Incident(_) | Activity::Sandbox(_) => false,
     };
     let is_own = matches!(model.mode, PageMode::Learning | PageMode::Editor { .. });

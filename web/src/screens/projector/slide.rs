@@ -43,6 +43,9 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
             let part = Lab { exchanges: lab.exchanges[steps.clone()].to_vec(), ..lab.clone() };
             ("replies", transcript(&part, &state.done, false))
         }
+        (Content::Commands { .. }, Some(Block::Lab(lab))) => {
+            ("replies", transcript(lab, &[], false))
+        }
         (&Content::Question { block: index, asking }, Some(block)) => {
             let verdict = state.verdicts.get(&index).filter(|_| asking == Asking::Answered);
             let on_do = Callback::from(move |request| client.look(request));
@@ -70,6 +73,7 @@ fn block_of(content: &Content) -> Option<usize> {
     match content {
         Content::Output { block, .. }
         | Content::Question { block, .. }
+        | Content::Commands { block }
         | Content::Task { block }
         | Content::Solution { block } => Some(*block),
         Content::Text(_) | Content::Moment { .. } | Content::End => None,

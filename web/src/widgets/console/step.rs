@@ -3,8 +3,8 @@
 
 use hashslot_base::SimDuration;
 use hashslot_lesson::readable::{Format, wait_sentence, workload_sentence};
-use hashslot_message::{Message, message};
-use hashslot_sim::step::{Line, Step};
+use hashslot_message::{Arg, Message, message};
+use hashslot_sim::step::{ClientKind, Line, Step};
 use hashslot_view::{EventCategory, EventDescription};
 use yew::prelude::*;
 
@@ -30,9 +30,28 @@ pub fn badge(is_simulated: bool) -> Option<String> {
 
 /// The sentence for a step of the user, with the names that the cards show.
 pub fn own_step(line: &str) -> Message {
-    let in_words = |step: Step| wait_sentence(&step, None).or_else(|| workload_sentence(&step));
-    let sentence = Step::parse(line).ok().and_then(in_words);
+    let sentence = Step::parse(line).ok().and_then(|step| in_words(&step, None));
     sentence.unwrap_or_else(|| message!("You: {text}", text = node_names().in_step(line)))
+}
+
+/// The sentence for a step that only arranges the scene, and so is no command to learn.
+fn in_words(step: &Step, took: Option<SimDuration>) -> Option<Message> {
+    let Step::Client { name, kind, via } = step else {
+        return wait_sentence(step, took).or_else(|| workload_sentence(step));
+    };
+
+    let (name, node) = (name.as_str(), Arg::Node(via.number()));
+    Some(match kind {
+        ClientKind::Aware => {
+            message!("{name} connects to {node}, with a client that knows clusters.", name, node)
+        }
+        ClientKind::Follow => {
+            message!("{name} connects to {node}, with a client that follows redirects.", name, node)
+        }
+        ClientKind::Plain => {
+            message!("{name} connects to {node}, with a plain client.", name, node)
+        }
+    })
 }
 
 /// The text of an event. A step has its nodes in plain text, so the locale cannot name them.
@@ -56,7 +75,7 @@ pub fn step_row(line: &str) -> Html {
 /// Renders a step of a lesson as a row of a console. A wait is a sentence, which says what it
 /// `took` once it is over.
 pub fn lesson_row(step: &Step, took: Option<SimDuration>) -> Html {
-    match wait_sentence(step, took) {
+    match in_words(step, took) {
         Some(sentence) => html! {
             <p class="wait" title={step.to_string()}>{ mention::message(&sentence) }</p>
         },

@@ -33,17 +33,10 @@ pub fn transcript(lab: &Lab, done: &[StepRecord], is_playing: bool) -> Html {
         }
     };
 
-    let console = html! {
+    html! {
         <div class="transcript" role="group" aria-label={t!("Console")}>
             { for lab.exchanges.iter().enumerate().map(step) }
         </div>
-    };
-    match lab.is_setup() {
-        true => {
-            let summary = html! { <summary class="fold">{ t!("Set-up") }</summary> };
-            html! { <details class="setup">{ summary }{ console }</details> }
-        }
-        false => console,
     }
 }
 

@@ -16,6 +16,9 @@ use crate::widgets::console::reply::Reply;
 use crate::widgets::console::step::lesson_row;
 use crate::widgets::prose::{inline_md, prose};
 
+/// The longest reply that a sentence quotes, in characters.
+const QUOTED_MAX: usize = 44;
+
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub index: usize,
@@ -38,13 +41,6 @@ pub fn Prediction(props: &Props) -> Html {
     use_effect_with(props.picked, move |picked| {
         picked.iter().for_each(|&option| setter.set(Some(option)))
     });
-    let on_type = {
-        let (predict, setter) = (props.predict.clone(), chosen.setter());
-        move |event: InputEvent| {
-            let field = event.target_dyn_into::<web_sys::HtmlInputElement>();
-            setter.set(field.and_then(|field| option_typed(&predict, &field.value())));
-        }
-    };
     let has_verdict = props.verdict.is_some();
     let on_commit = {
         let (chosen, on_do) = (chosen.clone(), props.on_do.clone());
@@ -100,19 +96,8 @@ pub fn Prediction(props: &Props) -> Html {
                 <code class="prompt question">{ props.predict.step.to_string() }</code>
                 { for (0..props.predict.options.len()).map(option) }
             </fieldset>
-            if props.is_current && !has_verdict {
-                <details class="typed">
-                    <summary class="fold">
-                        if props.has_node_options {
-                            { t!("Or click a node, or type the reply") }
-                        } else {
-                            { t!("Or type the reply") }
-                        }
-                    </summary>
-                    <input type="text" aria-label={t!("The reply that you expect")}
-                        oninput={on_type} autocapitalize="off" autocomplete="off"
-                        spellcheck="false" />
-                </details>
+            if props.has_node_options && !has_verdict {
+                <p class="rules">{ t!("You can also click a node in the picture.") }</p>
             }
             if props.is_current && !has_verdict {
                 <button id={chosen.is_some().then_some("primary")} class="primary commit"
@@ -123,26 +108,6 @@ pub fn Prediction(props: &Props) -> Html {
             { verdict(props, committed) }
         </form>
     }
-}
-
-/// The option that matches a typed reply: the one with exactly these words, or else the only one
-/// that contains all of them. Letter case, quotes and prefixes such as `(error)` are ignored.
-fn option_typed(predict: &Predict, typed: &str) -> Option<usize> {
-    fn words(text: &str) -> Vec<String> {
-        let words = text
-            .split(|letter: char| !letter.is_alphanumeric() && letter != '-')
-            .map(str::to_lowercase);
-        words.filter(|word| !["", "error", "integer"].contains(&word.as_str())).collect()
-    }
-    let typed = Some(words(typed)).filter(|typed| !typed.is_empty())?;
-    only(predict, |reply| words(reply) == typed)
-        .or_else(|| only(predict, |reply| typed.iter().all(|word| words(reply).contains(word))))
-}
-
-fn only(predict: &Predict, fits: impl Fn(&str) -> bool) -> Option<usize> {
-    let mut found =
-        (0..predict.options.len()).filter(|&index| fits(&predict.shown(index).join("\n")));
-    found.next().filter(|_| found.next().is_none())
 }
 
 /// Renders the text label of a correct or chosen option, so that colour is not the only cue.
@@ -175,11 +140,11 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
             <p>
                 if committed.is_some() {
                     <strong>
-                        { if is_wrong { t!(context "wrong answer": "No.") } else { t!("Right.") } }
+                        { if is_wrong { t!("Not quite.") } else { t!("Right.") } }
                         { gap() }
                     </strong>
                 }
-                { lead(*right, committed) }
+                { lead(*right, committed, got) }
             </p>
             { rest_of_reply(&props.predict, *right, got) }
             if let Some(never) = never {
@@ -206,12 +171,15 @@ fn verdict(props: &Props, committed: Option<usize>) -> Html {
     }
 }
 
-/// The sentence that leads to the reply.
-pub fn lead(right: Option<usize>, committed: Option<usize>) -> String {
-    match right {
-        None => t!("Redis answered:"),
-        Some(_) if right == committed => t!("Redis gave this reply."),
-        Some(_) => t!("Redis gave the reply with the \u{2713}."),
+/// The sentence that leads to the reply `got`. It quotes a short one that was not predicted.
+pub fn lead(right: Option<usize>, committed: Option<usize>, got: &[String]) -> Html {
+    match (right, got) {
+        (None, _) => t!("Redis answered:").into(),
+        _ if right == committed => t!("That is what Redis answered.").into(),
+        (_, [line]) if line.len() <= QUOTED_MAX => {
+            markup!("Redis answered {reply}.", reply = html! { <code>{ line }</code> })
+        }
+        _ => t!("The tick marks what Redis answered.").into(),
     }
 }
 
@@ -263,7 +231,6 @@ fn reply(predict: &Predict, choice: Option<&Choice>, got: &[String]) -> Html {
 /// Renders the question that a reason against an option answers, so that the reason is not taken
 /// for a statement about the real reply.
 fn why_not(option: &[String]) -> Html {
-    const QUOTED_MAX: usize = 40;
     let question = match option {
         [line] if line.len() <= QUOTED_MAX => {
             markup!("Why not {reply}?", reply = html! { <code>{ line }</code> })
@@ -292,7 +259,7 @@ pub fn counter_run(
     };
     html! {
         <div class="counter">
-            <p>{ t!("From the same moment, in a separate run, after these steps:") }</p>
+            <p>{ t!("Suppose that this had happened first:") }</p>
             { for steps }
             <p>{ outcome }</p>
             if !is_repeat { { reply(predict, Some(choice), &run.got) } }
@@ -302,26 +269,4 @@ pub fn counter_run(
 
 fn text_of(lines: &[ExpectedLine]) -> String {
     lines.iter().map(|line| line.text.as_str()).collect::<Vec<_>>().join("\n")
-}
-
-#[cfg(test)]
-mod tests {
-    use hashslot_lesson::format::Block;
-    use hashslot_lesson::format::Lesson;
-
-    use super::*;
-
-    #[test]
-    fn a_typed_reply_chooses_the_only_option_that_fits() {
-        let source = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
-            misconception: M\ncluster: { masters: 3 }\n---\n\n```predict\nask: What?\n7000> GET a\n\
-            ( ) \"alice\"\n    never: No.\n( ) (nil)\n    never: No.\n\
-            ( ) (error) MOVED 1 127.0.0.1:7001\n    never: No.\n\
-            ( ) (error) MOVED 1 127.0.0.1:7002\n```\n";
-        let lesson = Lesson::parse("t.md", source).unwrap();
-        let Block::Predict(predict) = &lesson.blocks[0] else { panic!("{lesson:?}") };
-        let typed = ["Alice", "nil", "moved 7002", "moved", "bob", ""]
-            .map(|reply| option_typed(predict, reply));
-        assert_eq!(typed, [Some(0), Some(1), Some(3), None, None, None]);
-    }
 }

@@ -125,10 +125,9 @@ fn correction(quiz: &Quiz, chosen: &[usize]) -> Html {
         (true, count) => tn!(count, "This answer is right, too:", "These answers are right, too:"),
         (false, count) => tn!(count, "The right answer is:", "The right answers are:"),
     };
-    let verdict = if has_right { t!("Not quite.") } else { t!(context "wrong answer": "No.") };
     html! {
         <>
-            <p><strong>{ verdict }{ gap() }</strong>{ lead }</p>
+            <p><strong>{ t!("Not quite.") }{ gap() }</strong>{ lead }</p>
             for (_, option) in missing {
                 <p class="correct">
                     { inline_md(&option.text) }

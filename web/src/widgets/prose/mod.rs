@@ -32,7 +32,7 @@ pub fn prose(text: &Markdown) -> Html {
 }
 
 /// Renders a part of a text as block elements.
-pub fn nodes(nodes: &[Node]) -> Html {
+fn nodes(nodes: &[Node]) -> Html {
     html! { <>{ for nodes.iter().map(block) }</> }
 }
 
@@ -56,7 +56,14 @@ fn block(node: &Node) -> Html {
         Node::List { start: Some(start), items } => {
             html! { <ol start={start.to_string()}>{ for items.iter().map(item) }</ol> }
         }
-        Node::Quote(nodes) => html! { <blockquote>{ for nodes.iter().map(block) }</blockquote> },
+        Node::Quote(quoted) => match node.as_note() {
+            Some((title, text)) => html! {
+                <details class="folded-note">
+                    <summary>{ paragraph(title) }</summary>{ nodes(text) }
+                </details>
+            },
+            None => html! { <blockquote>{ nodes(quoted) }</blockquote> },
+        },
         // A still figure shows the stage, which is beside the text anyway.
         Node::Code { language, text } if language == FIGURE_TAG => html! {
             if is_live_figure(text) { <Figure block={text.clone()} /> }

@@ -21,6 +21,7 @@ mod projection;
 mod redirects;
 mod repairs;
 mod role_items;
+mod sequence;
 mod slot_borders;
 mod slot_drag;
 mod slot_selection;
@@ -38,7 +39,7 @@ use std::sync::Arc;
 use gloo::utils::window;
 use hashslot_base::{Layer, Layers, Slot};
 use hashslot_lesson::format::Gesture;
-use hashslot_lesson::format::{Block, LookTarget, Predict};
+use hashslot_lesson::format::{Block, Framing, LookTarget, Predict};
 pub use hashslot_stage::duration;
 use hashslot_stage::{
     Cover, Layout, LayoutPlan, Picture, RealNode, Snapshot, Sources, StageSetup, visible_messages,
@@ -53,11 +54,10 @@ use crate::lab::model::{Activity, Aliases, Pace, Playback, current_goal};
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState, moves};
 use crate::widgets::dock::moment;
-use crate::widgets::status_line::caption;
 use canvas::{Animator, Canvas};
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
-pub use measure::{focus, use_size, use_size_of};
+pub use measure::{focus, use_size};
 pub use menu_items::MenuKind;
 pub use menus::OpenMenu;
 use menus::focus_node;
@@ -65,6 +65,7 @@ use mesh::MeshStage;
 use node_drag::use_node_drag;
 use offers::Offers;
 use placement::PlacementPanel;
+pub use sequence::SequencePanel;
 use slot_drag::SlotDrag;
 use survival::{SurvivalPanel, use_survival};
 use toolbar::Toolbar;
@@ -90,6 +91,8 @@ pub struct Props {
     pub is_calm: bool,
     /// The gesture whose outcome the lab is computing.
     pub taken: Option<Gesture>,
+    /// The nodes and layers that the author has chosen for this place in the text.
+    pub framing: Option<Framing>,
 }
 
 /// The text that confirms a gesture until its outcome shows.
@@ -118,6 +121,9 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let setup = (*setup).as_ref();
     let (initial, needs) = setup.map(|setup| (setup.layers, setup.needs)).unwrap_or_default();
+    // A challenge has a cluster and layers of its own.
+    let framing = props.framing.as_ref().filter(|_| !is_challenge);
+    let initial = framing.and_then(|framing| framing.layers).unwrap_or(initial);
     let layers = projection::layers(props.layers.unwrap_or(initial), props.shown.as_deref());
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
@@ -127,8 +133,10 @@ pub fn StagePanel(props: &Props) -> Html {
         None => has_machines,
     };
     let is_judged = has_verdict && props.question.is_none();
+    // A verdict that changes during playback would compete with the caption.
+    let is_still = props.motion == Playback::Paused || !props.is_calm;
     let is_due =
-        |shown: &&ViewState| is_judged && (!Activity::of(shown).is_level() || shown.is_caught_up);
+        |shown: &&ViewState| is_judged && (is_still && shown.level.is_none() || shown.is_caught_up);
     let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
     // The last slot that the learner has selected. An action or another level ends the selection.
     let selected = use_state_eq(|| None::<Slot>);
@@ -138,6 +146,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, *selected));
     let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
         LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
+            .limited_to(framing.map_or(&[], |framing| &framing.nodes))
             .with_survival_panel(has_verdict || has_machines && !is_challenge && !is_projected)
     });
     let layout = use_memo(plan.zip(size), |inputs| {
@@ -179,9 +188,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let level = offers.as_ref().map(Offers::overlay);
     let speaker = shown.now.as_ref().and_then(|entry| entry.actor.port()).map(|port| port.number());
     let staging = (&lesson.front.staging, layers);
-    let caption = caption(shown);
     let sources = Sources {
-        caption: caption.as_deref(),
         messages: &arrows(props, shown, layers),
         cover: cover.as_ref(),
         highlights: &props.ringed,
@@ -255,7 +262,8 @@ pub fn StagePanel(props: &Props) -> Html {
             { node_drag.feedback }
             if has_verdict {
                 <SurvivalPanel answer={survival} is_covered={!is_judged}
-                    is_placed={layout.has_zones} is_brief={offers.is_some()} />
+                    is_waiting={!is_due(&&**shown)} is_placed={layout.has_zones}
+                    is_brief={offers.is_some() || current_goal(lesson, shown).is_some()} />
             }
             if offers.is_none() {
                 <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
@@ -320,9 +328,9 @@ fn real_nodes<'a>(aliases: &'a Aliases, shown: &ViewState) -> Vec<RealNode<'a>> 
     shown.stage.nodes.iter().filter_map(|node| real(node.port)).collect()
 }
 
-/// The cover of the prediction in the block `question`, if one is open.
+/// The cover of the prediction in the block `question`, if one is open and the lesson has covers.
 pub fn cover(lesson: &Lesson, shown: &ViewState, question: Option<usize>) -> Option<Cover> {
-    let predict = prediction(lesson, question?)?;
+    let predict = prediction(lesson, question?).filter(|_| !lesson.front.staging.is_uncovered)?;
     let hidden = shown.present.saturating_sub(shown.elapsed);
     Some(match shown.is_caught_up {
         true => Cover::at_question(predict, &snapshot(shown), hidden),

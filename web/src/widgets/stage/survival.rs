@@ -23,6 +23,8 @@ pub struct Props {
     pub answer: Option<Rc<Answer<Survival>>>,
     /// Whether a prediction is open, whose answer the verdict might give away.
     pub is_covered: bool,
+    /// Whether playback has yet to end. The panel keeps its room meanwhile.
+    pub is_waiting: bool,
     pub is_placed: bool,
     /// Whether only the verdict is shown, since finding the repair is the task.
     pub is_brief: bool,
@@ -78,6 +80,7 @@ pub fn SurvivalPanel(props: &Props) -> Html {
         _ if props.is_covered => {
             note(t!("What does this cluster survive? Answer the question first."))
         }
+        _ if props.is_waiting => return Html::default(),
         Some(Ok(found)) => {
             let state = if found.worst().is_some() { "fatal" } else { "safe" };
             match props.is_brief {

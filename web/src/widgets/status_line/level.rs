@@ -1,19 +1,21 @@
-//! The words around the stage of a level: what has happened, and the commands of the last action.
+//! The words below the picture of a task: what has happened, and the commands of the last action.
 //! They use no term that the levels do not teach.
 
 use hashslot_base::SLOT_COUNT;
 use hashslot_lab::level::{LevelState, Ran};
 use hashslot_lesson::format::{Gesture, Move};
 use hashslot_message::Arg;
-use hashslot_view::{owner_in, scene};
+use hashslot_stage::failover_sentence;
+use hashslot_view::owner_in;
+use hashslot_view::scene::{self, MessageKind};
 use yew::prelude::*;
 
 use crate::browser::locale::{markup, render, t, tn};
 use crate::lab::ViewState;
 use crate::widgets::console::step::step_line;
 
-/// Renders the line under the stage. The caption is in it for screen readers.
-pub fn says(shown: &ViewState, level: &LevelState) -> Html {
+/// Renders the commands of the last action, or what the learner can do with the picture.
+pub fn remark(shown: &ViewState, level: &LevelState) -> Html {
     let step = |ran: &Ran| match &ran.real_command {
         Some(command) => html! { <code>{ command }</code> },
         None => step_line(&ran.step),
@@ -28,32 +30,34 @@ pub fn says(shown: &ViewState, level: &LevelState) -> Html {
     let is_moving = level.moved_keys.is_some() && !shown.is_caught_up && !level.is_day;
     let is_over = level.challenge.as_ref().is_some_and(|state| state.result.is_some());
     html! {
-        <>
-            <span class="outcome unseen">{ caption(shown) }</span>
-            <span class="ran">
-                if is_over && shown.scene.shop.is_some() {
-                    { t!("Click the chart to see any moment of the day.") }
-                } else if is_moving {
-                    <strong>
-                        { t!("Slots are moving. Wait or skip ahead before your next move.") }
-                    </strong>
-                } else if level.ran.iter().any(|ran| ran.real_command.is_some()) {
-                    { markup!("In real life: {steps}", steps = steps) }
-                } else if !level.ran.is_empty() {
-                    { markup!("You ran {steps}", steps = steps) }
-                } else if level.challenge.is_some() && has_borders {
-                    { t!("Drag a border on the bar to move slots.") }
-                } else if level.challenge.is_some() {
-                    { t!("Take your time. Thinking costs nothing.") }
-                }
-            </span>
-        </>
+        if is_over && shown.scene.shop.is_some() {
+            { t!("Click the chart to see any moment of the day.") }
+        } else if is_moving {
+            <strong>
+                { t!("Slots are moving. Wait or skip ahead before your next move.") }
+            </strong>
+        } else if level.ran.iter().any(|ran| ran.real_command.is_some()) {
+            { markup!("In real life: {steps}", steps = steps) }
+        } else if !level.ran.is_empty() {
+            { markup!("You ran {steps}", steps = steps) }
+        } else if level.challenge.is_some() && has_borders {
+            { t!("Drag a border on the bar to move slots.") }
+        } else if level.challenge.is_some() {
+            { t!("Take your time. Thinking costs nothing.") }
+        }
     }
 }
 
 /// The sentence about the displayed instant of a level.
 pub fn caption(shown: &ViewState) -> Option<String> {
     let level = shown.level.as_ref()?;
+
+    // A failover that is under way or stuck says more than its last event, but less than a reply.
+    let is_exchange = shown.scene.messages.iter().any(|sent| sent.kind == MessageKind::Command);
+    if let Some(sentence) = failover_sentence(&shown.stage, &shown.scene).filter(|_| !is_exchange) {
+        return Some(render(&sentence));
+    }
+
     let event = level.caption.as_ref().map(render);
     let reply = level.ran.iter().rev().find_map(|ran| ran.reply.as_ref());
     let reply = reply.filter(|reply| *reply != "OK" || event.is_none());
@@ -68,7 +72,7 @@ pub fn caption(shown: &ViewState) -> Option<String> {
         (true, None) => (shown.scene.messages.last().and_then(scene::Message::explain_redirect))
             .map(|redirect| render(&redirect))
             .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
-            .or_else(|| reply.map(|reply| t!("The answer: {reply}", reply)))
+            .or_else(|| reply.map(|reply| t!("Redis answers {reply}", reply)))
             .or(event),
     }
 }

@@ -1,4 +1,5 @@
-//! The status line: the shown event in one sentence, as an ARIA live region, and the "Why?" button.
+//! The bar below the picture: its one caption, as an ARIA live region, and the buttons for
+//! playback, "Step by step", Why and the terminal.
 
 mod level;
 mod transport;
@@ -9,14 +10,14 @@ use hashslot_base::SimDuration;
 use hashslot_message::{Message, message};
 use yew::prelude::*;
 
-use crate::browser::locale::{render, t};
-use crate::lab::client::use_lab_client;
+use crate::browser::locale::t;
+use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Activity, Aliases, Playback, open_incident};
 use crate::lab::{RequestKind, ViewState};
 use crate::widgets::console::step::own_step;
 use crate::widgets::prose::mention;
 use crate::widgets::stage::duration;
-pub use level::caption;
+use crate::widgets::timeline::abbreviate;
 use transport::Transport;
 
 #[derive(Properties, PartialEq)]
@@ -34,79 +35,62 @@ pub struct Props {
     pub covered: Option<Message>,
     pub aliases: Aliases,
     pub motion: Playback,
-    /// Whether the prompt is on the screen already, and so needs no button.
-    pub has_prompt_line: bool,
+    /// Whether the timeline is in view. The caption then tells every moment, and Why explains it.
+    pub shows_steps: bool,
+    /// Whether this is a unit, whose timeline waits behind "Step by step".
+    pub has_transport: bool,
+    /// Whether the text waits for playback, so that skipping it is the next action.
+    pub is_skip_primary: bool,
 }
 
 #[component]
 pub fn StatusLine(props: &Props) -> Html {
     let client = use_lab_client();
-    let entry = props.covered.clone().or_else(|| props.shown.as_deref().and_then(sentence));
-    let level = props.shown.as_deref().and_then(|shown| match Activity::of(shown) {
-        Activity::Level(level) => Some((shown, level)),
-        Activity::Lesson | Activity::Incident(_) | Activity::Sandbox(_) => None,
-    });
-    let (tone, sentence) = match (&props.trouble, &props.forming, &props.note, &entry) {
-        // In a level, red is for the trouble of the cluster only.
-        (Some(error), ..) if level.is_some() => ("note", error.clone()),
-        (Some(error), ..) => ("alarm", error.clone()),
-        (None, Some(how_far), ..) => ("note", how_far.clone()),
-        (None, None, Some(note), _) => ("note", note.clone()),
-        (None, None, None, Some(entry)) => ("news", render(entry).into()),
-        (None, None, None, None) if !props.aliases.is_empty() => {
-            ("quiet", t!("This is a simulated copy of your cluster.").into())
-        }
-        (None, None, None, None) => ("quiet", t!("Nothing has happened yet.").into()),
-    };
-    let position = props.shown.as_ref().and_then(|shown| Some(shown.now.as_ref()?.position));
-    let position = position.filter(|_| level.is_none() && props.covered.is_none());
-    let subject = props.shown.as_ref().and_then(|shown| shown.workshop()?.subject);
-    let question = position.map(|position| RequestKind::Why { position });
-    let question = question.or(subject.map(|node| RequestKind::Diagnose { node }));
+    let shown = props.shown.as_deref();
+    let (tone, caption) = caption(props);
+
     // Nobody waits for the trials of a result card.
-    let state = level.and_then(|(_, level)| level.challenge.as_ref());
-    let is_busy = props.is_busy && state.is_none_or(|state| state.result.is_none());
-    let level = level.filter(|_| tone != "note");
-    let tone = if level.is_some() { "of-level" } else { tone };
-    let (why, has_why) = (client.clone(), question.is_some());
-    let on_click = move |_: MouseEvent| {
-        // A workshop prints a reply at once, while the picture is still on its way there.
-        if subject.is_some() {
-            why.look(RequestKind::CatchUp);
-        }
-        question.iter().for_each(|ask| why.look(ask.clone()));
+    let challenge = shown.and_then(|shown| shown.level.as_ref()?.challenge.as_ref());
+    let is_busy = props.is_busy && challenge.is_none_or(|state| state.result.is_none());
+    let on_stop = {
+        let client = client.clone();
+        move |_: MouseEvent| client.stop()
     };
-    let stopper = client.clone();
-    let on_stop = move |_: MouseEvent| stopper.stop();
+    let on_steps = {
+        let (client, is_open) = (client.clone(), !props.shows_steps);
+        move |_: MouseEvent| {
+            client.dispatch(Action::ShowSteps(is_open));
+            // The picture gets its marks back, or comes to rest.
+            client.look(if is_open { RequestKind::Show } else { RequestKind::CatchUp });
+        }
+    };
+    let why = why_button(props, &client);
     let on_terminal = move |_: MouseEvent| client.dispatch(Action::ToggleTerminal);
+
     html! {
-        <div class={classes!("says", tone)}>
-            <p id="says" role="status" aria-live="polite"
-                title={level.is_none().then(|| sentence.clone())}>
-                if let Some((shown, level)) = level {
-                    { level::says(shown, level) }
-                } else if let Some(entry) = entry.filter(|_| tone == "news") {
-                    { mention::message(&entry) }
-                } else if matches!(tone, "note" | "alarm") {
-                    { with_code(&sentence) }
-                } else {
-                    { sentence }
+        <div class={classes!("says", tone, props.has_transport.then_some("two-rows"))}>
+            <p id="says" role="status" aria-live="polite">{ caption }</p>
+            if let Some(shown) = props.shown.clone().filter(|_| props.has_transport) {
+                <Transport {shown} motion={props.motion} is_skip_primary={props.is_skip_primary} />
+                <button id="step-by-step" type="button" aria-pressed={props.shows_steps.to_string()}
+                    onclick={on_steps}>{ t!("Step by step") }</button>
+            }
+            { why }
+            <span class="remark">
+                if let Some((shown, level)) = shown.and_then(|it| Some((it, it.level.as_ref()?))) {
+                    { level::remark(shown, level) }
+                } else if tone == "news" {
+                    { for shown.and_then(|shown| pace(shown, props.shows_steps)) }
                 }
-            </p>
-            { for props.shown.as_deref().filter(|_| tone == "news").and_then(pace) }
+            </span>
             if is_busy || props.forming.is_some() {
                 if props.forming.is_none() {
                     <span class="busy" role="status">{ t!("Still computing ...") }</span>
                 }
                 <button id="stop" type="button" onclick={on_stop}>{ t!("Stop") }</button>
             }
-            if let Some(shown) = props.shown.clone().filter(|shown| shown.level.is_some()) {
-                <Transport {shown} motion={props.motion} />
-            }
-            <button id="why" type="button" onclick={on_click} hidden={!has_why}>
-                { t!("Why?") }
-            </button>
-            if !props.has_prompt_line {
+            // A workshop's terminal is always in view.
+            if shown.and_then(ViewState::workshop).is_none() {
                 <button id="terminal-button" type="button" title={t!("Terminal (`)")}
                     aria-label={t!("Terminal")} onclick={on_terminal}>
                     <span>{ t!("Terminal") }</span>
@@ -114,6 +98,53 @@ pub fn StatusLine(props: &Props) -> Html {
             }
         </div>
     }
+}
+
+/// The class of the caption, and its text.
+fn caption(props: &Props) -> (&'static str, Html) {
+    let shown = props.shown.as_deref();
+    if let Some(error) = &props.trouble {
+        // In a unit, red is for the trouble of the cluster only.
+        return (if props.has_transport { "note" } else { "alarm" }, with_code(error));
+    }
+    if let Some(note) = props.forming.as_ref().or(props.note.as_ref()) {
+        return ("note", with_code(note));
+    }
+    if let Some(shown) = shown.filter(|shown| shown.level.is_some() && !props.shows_steps) {
+        return ("news", level::caption(shown).map(|it| mention::words(&it)).unwrap_or_default());
+    }
+
+    match props.covered.clone().or_else(|| shown.and_then(sentence)) {
+        Some(sentence) => ("news", mention::message(&sentence)),
+        None if !props.aliases.is_empty() => {
+            ("quiet", t!("This is a simulated copy of your cluster.").into())
+        }
+        None if props.shows_steps && shown.is_none_or(|shown| shown.now.is_none()) => {
+            ("quiet", t!("Nothing has happened yet.").into())
+        }
+        None => ("quiet", Html::default()),
+    }
+}
+
+/// Renders Why: about the displayed moment, or in a workshop about the last line.
+fn why_button(props: &Props, client: &LabClient) -> Html {
+    let shown = props.shown.as_deref();
+    let moment = shown.filter(|it| props.shows_steps && it.scene.moment.is_some());
+    let position = moment.and_then(|shown| Some(shown.now.as_ref()?.position));
+    let position = position.filter(|_| props.covered.is_none());
+    let subject = shown.and_then(|shown| shown.workshop()?.subject).filter(|_| position.is_none());
+
+    let question = position.map(|position| RequestKind::Why { position });
+    let question = question.or(subject.map(|node| RequestKind::Diagnose { node }));
+    let (client, is_hidden) = (client.clone(), question.is_none());
+    let onclick = move |_: MouseEvent| {
+        // A workshop prints a reply at once, while the picture is still on its way there.
+        if subject.is_some() {
+            client.look(RequestKind::CatchUp);
+        }
+        question.iter().for_each(|ask| client.look(ask.clone()));
+    };
+    html! { <button id="why" type="button" {onclick} hidden={is_hidden}>{ t!("Why?") }</button> }
 }
 
 /// Renders the parts of a refusal that stand between backticks as code.
@@ -139,8 +170,17 @@ fn sentence(shown: &ViewState) -> Option<Message> {
 }
 
 /// Says how playback has treated the time before the shown moment, since every moment stays on the
-/// screen for about as long.
-fn pace(shown: &ViewState) -> Option<Html> {
+/// screen for about as long. Without the timeline's clock, says how long ago the last fault was.
+fn pace(shown: &ViewState, has_clock: bool) -> Option<Html> {
+    if !has_clock {
+        let (fault, ago) = shown.since_fault.as_ref()?;
+        let is_worth_telling =
+            ago.millis() > 0 && (!shown.is_caught_up || shown.branch().is_some());
+        let (time, fault) = (duration(*ago), abbreviate(fault));
+        let text = t!("{time} after {fault}", time, fault);
+        return is_worth_telling.then(|| html! { <span id="since">{ text }</span> });
+    }
+
     let (passed, moment) = (shown.passed?, shown.scene.moment.as_ref()?);
     let is_stepped = matches!(Activity::of(shown), Activity::Lesson) && shown.live.is_none();
     if !is_stepped || !moment.is_of_cluster || shown.is_caught_up {

@@ -1,4 +1,4 @@
-//! The playback controls of a level: pause, watch again, skip, and seeking in the shop's chart.
+//! The playback controls of a unit: pause, watch again, skip, and seeking in the shop's chart.
 
 use std::rc::Rc;
 
@@ -27,17 +27,18 @@ const SLIDER_STEP_MS: u64 = 500;
 pub struct Props {
     pub shown: Rc<ViewState>,
     pub motion: Playback,
+    /// Whether Skip is the primary control of the page.
+    pub is_skip_primary: bool,
 }
 
 #[component]
-pub fn Transport(Props { shown, motion }: &Props) -> Html {
+pub fn Transport(Props { shown, motion, is_skip_primary }: &Props) -> Html {
     let client = use_lab_client();
     use_chart_clicks(&client);
-    let Some(level) = &shown.level else { return Html::default() };
-    if level.replay_from.is_none() && shown.is_caught_up {
+    if shown.replay_from.is_none() && shown.is_caught_up {
         return Html::default();
     }
-    let replay = level.replay_from.filter(|_| shown.is_caught_up);
+    let replay = shown.replay_from.filter(|_| shown.is_caught_up);
     let (id, icon, label, action) = match (replay, motion) {
         (Some(_), _) => ("replay", AGAIN, t!("Watch again"), Action::Play),
         (None, Playback::Paused) => ("resume", PLAY, t!("Resume"), Action::Play),
@@ -49,28 +50,29 @@ pub fn Transport(Props { shown, motion }: &Props) -> Html {
         None => player.dispatch(action.clone()),
     });
     let on_skip = Callback::from(move |_| skipper.look(RequestKind::CatchUp));
-    let is_over = level.challenge.as_ref().is_some_and(|state| state.result.is_some());
+    let challenge = shown.level.as_ref().and_then(|level| level.challenge.as_ref());
+    let is_over = challenge.is_some_and(|state| state.result.is_some());
+    let skip = if *is_skip_primary { "primary" } else { "skip" };
     html! {
         <>
-            if let Some(from) = level.replay_from.filter(|_| is_over) {
+            if let Some(from) = shown.replay_from.filter(|_| is_over) {
                 { slider(shown, from, client) }
             }
-            { button(id, icon, label, Some(on_play)) }
-            { button("skip", SKIP, t!("Skip ahead"), (!shown.is_caught_up).then_some(on_skip)) }
+            { button((id, "play"), icon, label, on_play) }
+            if !shown.is_caught_up { { button((skip, "skip"), SKIP, t!("Skip ahead"), on_skip) } }
         </>
     }
 }
 
 fn button(
-    id: &'static str,
+    (id, class): (&'static str, &'static str),
     icon: &'static str,
     label: String,
-    onclick: Option<Callback<MouseEvent>>,
+    onclick: Callback<MouseEvent>,
 ) -> Html {
-    let is_disabled = onclick.is_none().to_string();
     html! {
-        <button {id} class="transport" type="button" aria-label={label.clone()}
-            aria-disabled={is_disabled} {onclick}>
+        <button {id} class={classes!("transport", class)} type="button" aria-label={label.clone()}
+            {onclick}>
             <svg viewBox="0 0 14 14" aria-hidden="true"><path d={icon} /></svg>
             <span>{ label }</span>
         </button>

@@ -1,13 +1,13 @@
 //! The terminal: the foot of the column, for sending commands to the cluster, as with redis-cli.
-//! In a lesson it is one line, and the lesson's text shows the replies as [`OwnLines`].
+//! A unit opens it for an exercise that needs typing.
 //!
 //! A line is parsed here first, so that a syntax error can be shown at its column. Output comes
 //! from the lab and is printed as it arrives. The commands of buttons and menus appear here too.
 
 mod completion;
+mod exercise;
 mod history;
 mod log;
-mod own_lines;
 mod prompt;
 mod recipients;
 mod screen;
@@ -22,28 +22,23 @@ use std::sync::Arc;
 
 use gloo::utils::document;
 use hashslot_lab::sandbox::RedisCliState;
-use hashslot_lesson::format::CommandForm;
-use hashslot_lesson::readable::syntax_of;
 use wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, ScrollLogicalPosition};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::browser::dom::{element, is_in_editor, scroll_to};
+use crate::browser::dom::{element, is_in_editor};
 use crate::browser::locale::{self, t};
 use crate::browser::media::use_is_narrow;
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::model::{
-    Action, Activity, Playback, TerminalInput, TerminalQueue, current_goal, current_task,
-    open_incident,
-};
+use crate::lab::goal::named_words;
+use crate::lab::model::{Action, Activity, Playback, TerminalInput, TerminalQueue, open_incident};
 use crate::lab::perform::run_until_error;
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
 use crate::widgets::clock::Origin;
 use crate::widgets::console::step::format_of;
 use log::Log;
-pub use own_lines::OwnLines;
-use prompt::{Prompt, PromptLine};
+use prompt::Prompt;
 use screen::{Screen, ScreenAction};
 use sender::Sender;
 use vocabulary::Vocabulary;
@@ -58,8 +53,6 @@ pub struct Props {
     pub is_docked: bool,
     /// Whether the user has made it as wide as the page.
     pub is_wide: bool,
-    /// Whether it is the one-line prompt of a lesson.
-    pub is_line: bool,
     /// The number of previews that the editor has opened. Each starts with an empty terminal.
     pub previews: u32,
     pub shown: Option<Rc<ViewState>>,
@@ -71,36 +64,16 @@ pub struct Props {
     pub queue: TerminalQueue,
 }
 
-#[derive(Properties, PartialEq)]
-pub struct StateProps {
-    pub children: Html,
-}
-
-/// Holds the state of one terminal, for the [`Terminal`] and the [`OwnLines`] among its children.
-#[component]
-pub fn TerminalState(props: &StateProps) -> Html {
-    let screen = use_reducer(Screen::default);
-    html! {
-        <ContextProvider<UseReducerHandle<Screen>> context={screen}>
-            { props.children.clone() }
-        </ContextProvider<UseReducerHandle<Screen>>>
-    }
-}
-
-#[hook]
-fn use_screen() -> UseReducerHandle<Screen> {
-    use_context::<UseReducerHandle<Screen>>().expect("a terminal lies in its state")
-}
-
 #[component]
 pub fn Terminal(props: &Props) -> Html {
     let client = use_lab_client();
-    let screen = use_screen();
+    let screen = use_reducer(Screen::default);
     let field = use_node_ref();
-    let commands = offered_commands(props);
+    let commands = exercise::offered_commands(props);
+    let goal = exercise::open_goal(props);
     // On a phone, the keyboard would cover the words of a task, or the reply to a menu's command.
     let is_incident = props.shown.as_deref().and_then(open_incident).is_some();
-    let wants_keyboard = !use_is_narrow() || commands.is_empty() && !is_incident;
+    let wants_keyboard = !use_is_narrow() || commands.is_empty() && goal.is_none() && !is_incident;
     let target = if wants_keyboard { field.clone() } else { NodeRef::default() };
     use_focus(props.is_open, &target);
     {
@@ -108,8 +81,9 @@ pub fn Terminal(props: &Props) -> Html {
         let text = (props.lesson.clone(), props.previews);
         use_effect_with(text, move |_| dispatch.dispatch(ScreenAction::Reset));
     }
-    use_task(props, commands, &screen, &client);
-    use_picture_client(props, &screen);
+    exercise::use_task(props, commands, &screen, &client);
+    exercise::use_goal(props, &client);
+    exercise::use_picture_client(props, &screen);
     use_queue(&props.queue, &screen, &target, &client);
     use_incident_transcript(props, &screen);
     use_sandbox_log(props, &screen);
@@ -120,11 +94,12 @@ pub fn Terminal(props: &Props) -> Html {
         return workshop::terminal((shown, state), &screen, &field);
     }
 
-    let is_visible = props.is_open || props.is_docked || props.is_line;
+    let is_visible = props.is_open || props.is_docked;
     let Some(shown) = props.shown.as_ref().filter(|_| is_visible) else {
         return Html::default();
     };
-    let vocabulary = Rc::new(Vocabulary::of(shown, commands));
+    let named = goal.map(named_words).unwrap_or_default();
+    let vocabulary = Rc::new(Vocabulary { named, ..Vocabulary::of(shown, commands) });
     let is_moving = props.motion != Playback::Paused;
     let is_past = !shown.is_present && !is_moving && live_status(shown).is_none();
     let on_sender = Callback::from({
@@ -134,35 +109,12 @@ pub fn Terminal(props: &Props) -> Html {
             focus(&target);
         }
     });
-    let prompt = |line: Option<PromptLine>| {
-        html! {
-            <Prompt screen={screen.clone()} vocabulary={vocabulary.clone()} field={field.clone()}
-                usual={screen.sender.prompt(shown)} {line}
-                is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
-                redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
-        }
-    };
-    if props.is_line {
-        let is_cluster = props.source.as_ref().is_none_or(|it| !it.front.cluster.is_standalone);
-        let line = PromptLine {
-            name: screen.sender.short_name(shown, is_cluster),
-            chooser: recipients::list(shown, &screen.sender, &on_sender),
-            example: example(props.source.as_deref(), shown),
-        };
-        let class = classes!("terminal", "line", is_at_goal(shown).then_some("awaited"));
-        return html! {
-            <section key="line" {class} id="terminal" aria-label={t!("Terminal")}>
-                { prompt(Some(line)) }
-                { width_button(false, &client) }
-            </section>
-        };
-    }
-
     let on_close = {
         let client = client.clone();
         move |_: MouseEvent| client.dispatch(Action::ToggleTerminal)
     };
     let placeholder = match commands {
+        [] if goal.is_some() => t!("Type the command here, or tap its words below."),
         [] => t!("Type a command here. The real commands for all that you click appear here, too."),
         _ => t!("Choose a server above. Then type the command, or tap its words below."),
     };
@@ -180,55 +132,17 @@ pub fn Terminal(props: &Props) -> Html {
                     onclick={on_close}>{ "\u{d7}" }</button>
             </header>
             <Log rows={screen.scrollback.rows().to_vec()} field={field.clone()} {placeholder} />
-            { prompt(None) }
-            if !Activity::of(shown).is_level() {
+            <Prompt screen={screen.clone()} {vocabulary} field={field.clone()}
+                usual={screen.sender.prompt(shown)}
+                is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
+                redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
+            if !Activity::of(shown).is_level() && (is_past || goal.is_none()) {
                 <p class={classes!("aside", is_past.then_some("past"))}>
                     { effect_note(shown, is_past) }
                 </p>
             }
         </section>
     }
-}
-
-/// The text in the empty prompt of a lesson: at an open goal, how its first tool begins.
-fn example(lesson: Option<&Lesson>, shown: &ViewState) -> String {
-    /// The characters that fit into the field on a phone.
-    const LENGTH_MAX: usize = 20;
-
-    let goal = lesson.filter(|_| is_at_goal(shown)).and_then(|it| current_goal(it, shown));
-    match goal.and_then(|goal| goal.tools.first()).map(|tool| (tool, syntax_of(tool))) {
-        Some((_, syntax)) if syntax.len() <= LENGTH_MAX => syntax,
-        Some((tool, _)) => format!("{tool} ..."),
-        None => t!("Type a command"),
-    }
-}
-
-/// Hook: in a lesson, keeps the prompt where the open goal needs it, or else at the node that the
-/// picture's client is at.
-#[hook]
-fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
-    let shown = props.shown.as_deref().filter(|_| props.is_line);
-    let block = props.shown.as_ref().map(|shown| (props.lesson.clone(), shown.lesson.block));
-    let is_on_branch = props.shown.as_ref().is_some_and(|shown| shown.branch().is_some());
-    let (mover, follower) = (screen.dispatcher(), screen.dispatcher());
-    let is_line = props.is_line;
-
-    // The lines of an attempt are also over when the learner returns to the lesson's own run.
-    let last_block = use_mut_ref(|| None);
-    use_effect_with((block.clone(), is_on_branch), move |(block, is_on_branch)| {
-        let has_moved = last_block.replace(block.clone()) != *block;
-        if is_line && (has_moved || !is_on_branch) {
-            mover.dispatch(ScreenAction::MoveOn);
-        }
-    });
-    let sender = shown.map(|shown| {
-        let goal = props.source.as_deref().and_then(|lesson| current_goal(lesson, shown));
-        let needed = goal.and_then(|goal| goal.prompt(&shown.lesson.checks));
-        needed.map_or_else(|| Sender::in_picture(shown), Sender::from)
-    });
-    use_effect_with((block, is_on_branch, sender), move |(.., sender)| {
-        sender.iter().for_each(|it| follower.dispatch(ScreenAction::FollowPicture(it.clone())));
-    });
 }
 
 fn width_button(is_wide: bool, client: &LabClient) -> Html {
@@ -243,13 +157,7 @@ fn width_button(is_wide: bool, client: &LabClient) -> Html {
 }
 
 /// Gives the focus to the input field, if a terminal is in view. Returns whether it has it.
-///
-/// The prompt of a lesson is always in view, so it leaves shortcuts alone until a goal is open.
-pub fn take_focus(is_shortcut: bool) -> bool {
-    if is_shortcut && element("#terminal.line:not(.awaited)").is_some() {
-        return false;
-    }
-
+pub fn take_focus() -> bool {
     // A field that is hidden, or behind a dialog, refuses the focus.
     element("#terminal-line").is_some_and(|field| field.focus().is_ok()) && has_focus()
 }
@@ -257,53 +165,6 @@ pub fn take_focus(is_shortcut: bool) -> bool {
 /// Whether the user is working in the terminal. Nothing else may take the focus then.
 pub fn has_focus() -> bool {
     element("#terminal:focus-within").is_some()
-}
-
-/// The commands that the current task of a level offers for typing.
-fn offered_commands(props: &Props) -> &[CommandForm] {
-    let open = props.source.as_deref().zip(props.shown.as_deref());
-    let task = open.and_then(|(lesson, shown)| {
-        let level = shown.level.as_ref().filter(|level| !level.is_day)?;
-        let is_open = level.challenge.as_ref().is_none_or(|state| state.result.is_none());
-        current_task(lesson, shown).filter(|_| is_open)
-    });
-    task.map_or(&[], |task| &task.commands)
-}
-
-/// Hook: opens the terminal for a task with commands. It closes for a result, for the next
-/// cluster and, on a phone, for the next task without any.
-#[hook]
-fn use_task(
-    props: &Props,
-    commands: &[CommandForm],
-    screen: &UseReducerHandle<Screen>,
-    client: &LabClient,
-) {
-    let (screen, client, is_narrow) = (screen.clone(), client.clone(), use_is_narrow());
-    let level = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
-    let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
-    let open = props.source.as_deref().zip(props.shown.as_deref());
-    let task = open.and_then(|(lesson, shown)| current_task(lesson, shown));
-    let port = task.and_then(recipients::named_by).or_else(|| open?.1.ports.first().copied());
-    let sender = commands.first().zip(port).map(|(form, port)| recipients::of(form, port));
-    let state = level.and_then(|level| level.challenge.as_ref());
-    let is_over = state.is_some_and(|state| state.result.is_some());
-    let known = use_mut_ref(|| None);
-    use_effect_with((cluster, sender, is_over), move |(cluster, sender, _)| {
-        let is_new = known.replace(cluster.clone()) != *cluster;
-        if cluster.is_none() {
-            return;
-        }
-        if is_new {
-            screen.dispatch(ScreenAction::ClearLog);
-        }
-        screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
-        if sender.is_some() && !is_narrow {
-            client.dispatch(Action::ShowTerminal(true));
-        } else if is_new || is_over || sender.is_none() && is_narrow {
-            client.dispatch(Action::ShowTerminal(false));
-        }
-    });
 }
 
 /// Hook: carries out the requests in `queue`.
@@ -418,8 +279,7 @@ fn effect_note(shown: &ViewState, is_past: bool) -> String {
         _ if is_at_goal(shown) => t!("What you type here counts towards the goal."),
         Some(_) => t!("This is a run of your own. The lesson waits for you."),
         None => {
-            t!("A command of your own leaves the lesson's run; a button on the timeline leads \
-                back.")
+            t!("Try what you like. The lesson waits, and a button leads back to it.")
         }
     };
     let moment = is_past.then(|| {
@@ -439,7 +299,7 @@ fn is_at_goal(shown: &ViewState) -> bool {
 /// Hook: focuses the input when the terminal opens, and restores the previous focus when it closes.
 #[hook]
 fn use_focus(is_open: bool, field: &NodeRef) {
-    let (field, is_narrow) = (field.clone(), use_is_narrow());
+    let field = field.clone();
     let before = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with(is_open, move |&is_open| {
         if is_in_editor() {
@@ -448,16 +308,6 @@ fn use_focus(is_open: bool, field: &NodeRef) {
             let active = document().active_element();
             *before.borrow_mut() = active.and_then(|active| active.dyn_into().ok());
             focus(&field);
-            // The terminal takes room from the column. The task stays in view.
-            // A wide screen opens the terminal with an incident, which is read from its title.
-            let task = element(".lesson-block:last-child .goal .task, .level .current, #challenge")
-                .or_else(|| element(".incident .goal .checks").filter(|_| is_narrow));
-            let place = if is_narrow {
-                ScrollLogicalPosition::Start
-            } else {
-                ScrollLogicalPosition::Nearest
-            };
-            task.inspect(|task| scroll_to(task, place));
         } else if let Some(element) = before.take().filter(|_| has_focus() || is_focus_lost()) {
             // Ignore the error: a removed element needs no focus.
             let _ = element.focus();

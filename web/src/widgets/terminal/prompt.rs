@@ -17,7 +17,6 @@ use super::sender::{self, Sender};
 use super::vocabulary::Vocabulary;
 use super::word_bar::WordBar;
 use super::workshop;
-use crate::browser::dom::{element, focus_in_place};
 use crate::browser::locale::{markup, t};
 use crate::lab::client::{LabClient, Printed, use_lab_client};
 use crate::lab::model::Action;
@@ -32,30 +31,13 @@ pub struct Props {
     pub redis_cli: RedisCliState,
     /// Whether time runs and the nodes do not agree yet.
     pub is_settling: bool,
-    /// The parts of the prompt of a lesson, which is one line and nothing else.
-    #[prop_or_default]
-    pub line: Option<PromptLine>,
     /// In a workshop, the program that reads the line.
     #[prop_or_default]
     pub reader: Option<Reader>,
 }
 
-/// The label, the recipient list and the example of the one-line prompt.
-#[derive(Clone, PartialEq)]
-pub struct PromptLine {
-    /// The short name of the sender.
-    pub name: String,
-    /// The list that chooses the sender.
-    pub chooser: Html,
-    /// The text in the empty field.
-    pub example: String,
-}
-
 /// The longest time that a pasted line waits for the nodes to agree, as a reader of a guide would.
 const SETTLE_MS: u32 = 5000;
-
-/// The most characters that fit beside the name of the sender, in the prompt of a lesson.
-const SHORT_MAX: usize = 18;
 
 /// The prompt and its input field.
 #[component]
@@ -126,7 +108,6 @@ pub fn Prompt(props: &Props) -> Html {
             }
         }
     };
-    let is_line = props.line.is_some();
     let is_at_client = matches!(props.reader, Some(Reader::Client(_)));
     let on_key = {
         let (screen, prompt) = (screen.clone(), prompt.clone());
@@ -150,11 +131,6 @@ pub fn Prompt(props: &Props) -> Html {
                     event.prevent_default();
                     return client.dispatch(Action::ToggleTerminal);
                 }
-                // The keys then control playback again.
-                ("Escape", _) if is_line => {
-                    element("main").inspect(focus_in_place);
-                    return;
-                }
                 ("Enter", _) => {
                     event.prevent_default();
                     return on_send.emit(());
@@ -166,23 +142,16 @@ pub fn Prompt(props: &Props) -> Html {
         }
     };
     let hint = screen.sender.hint(&screen.typed).filter(|_| props.reader.is_none() || is_at_client);
-    let label = match &props.line {
-        Some(line) if prompt == props.usual => &line.name,
-        _ => &prompt,
-    };
     html! {
         <>
-            if let Some(mistake) = screen.mistake.as_ref().filter(|_| !is_line) {
+            if let Some(mistake) = &screen.mistake {
                 { error_view(mistake) }
             }
             if let Some(line) = screen.pasted.front().filter(|_| must_wait || work.is_some()) {
                 <p class="queued" role="status">{ queued_note(line, work.is_some()) }</p>
             }
-            <div class={classes!("entry", (screen.typed.len() > SHORT_MAX).then_some("long"))}>
-                <div class="sender">
-                    <label for="terminal-line">{ label }</label>
-                    { for props.line.as_ref().map(|line| line.chooser.clone()) }
-                </div>
+            <div class="entry">
+                <label for="terminal-line">{ &prompt }</label>
                 <div class="field">
                     <span class="ghost" aria-hidden="true">
                         <span>{ &screen.typed }</span>{ hint.clone() }
@@ -190,7 +159,6 @@ pub fn Prompt(props: &Props) -> Html {
                     <input type="text" id="terminal-line" ref={props.field.clone()}
                         value={screen.typed.clone()} oninput={on_text} onkeydown={on_key}
                         onpaste={on_paste}
-                        placeholder={props.line.as_ref().map(|line| line.example.clone())}
                         aria-describedby="terminal-hint"
                         aria-invalid={screen.mistake.is_some().to_string()}
                         autocapitalize="off" autocomplete="off" autocorrect="off"
@@ -198,7 +166,7 @@ pub fn Prompt(props: &Props) -> Html {
                     <span id="terminal-hint" class="unseen">{ hint }</span>
                 </div>
             </div>
-            if !is_line && props.reader.is_none() {
+            if props.reader.is_none() {
                 <WordBar screen={screen.clone()} vocabulary={props.vocabulary.clone()} {is_asking}
                     {on_send} />
             }

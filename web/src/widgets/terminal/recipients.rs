@@ -6,7 +6,6 @@ use hashslot_view::Actor;
 use yew::prelude::*;
 
 use super::sender::Sender;
-use crate::browser::dom::selected_value;
 use crate::browser::locale::{self, t};
 use crate::lab::ViewState;
 
@@ -53,30 +52,6 @@ fn choices(shown: &ViewState, commands: &[CommandForm], current: &Sender) -> Vec
     let clients = shown.client_actors.iter().filter_map(named);
 
     groups.chain(nodes).chain(clients).collect()
-}
-
-/// Renders the recipients as a list, for a prompt of one line.
-pub fn list(shown: &ViewState, current: &Sender, on_choose: &Callback<Sender>) -> Html {
-    let choices = choices(shown, &[], current);
-    let options: Html = choices
-        .iter()
-        .map(|(sender, text)| {
-            html! { <option value={sender.value()} selected={sender == current}>{ text }</option> }
-        })
-        .collect();
-
-    let on_choose = on_choose.clone();
-    let onchange = move |event: Event| {
-        let value = selected_value(&event);
-        let chosen = choices.iter().find(|(sender, _)| Some(sender.value()) == value);
-        chosen.inspect(|(sender, _)| on_choose.emit(sender.clone()));
-    };
-    // A list ignores `selected` once the user has changed it, so each sender gets a new list.
-    html! {
-        <select key={current.value()} id="recipient" aria-label={t!("Send to")} {onchange}>
-            { options }
-        </select>
-    }
 }
 
 /// Renders a button for each recipient.

@@ -43,11 +43,6 @@ impl Scrollback {
         &self.rows
     }
 
-    /// The number that the next row gets.
-    pub fn next_number(&self) -> usize {
-        self.next
-    }
-
     pub fn clear(&mut self) {
         self.rows.clear();
     }

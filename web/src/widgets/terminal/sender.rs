@@ -3,7 +3,6 @@
 
 use hashslot_lab::shell_line;
 use hashslot_lesson::reader::Addressee;
-use hashslot_message::Arg;
 use hashslot_sim::prompt;
 use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{ClientName, Line, Step};
@@ -65,17 +64,6 @@ impl Sender {
         match card.and_then(|card| card.node) {
             Some(port) if port != shown.cli_at => Sender::Node(port),
             _ => Sender::Follow,
-        }
-    }
-
-    /// The name of the sender on a prompt of one line.
-    pub fn short_name(&self, shown: &ViewState, is_cluster: bool) -> String {
-        match self {
-            Sender::Follow if !is_cluster => locale::node(shown.cli_at),
-            Sender::Follow => t!("cluster, at {node}", node = Arg::Node(shown.cli_at)),
-            Sender::Node(port) => locale::node(*port),
-            Sender::All => t!("all servers"),
-            Sender::Named(name) => name.clone(),
         }
     }
 

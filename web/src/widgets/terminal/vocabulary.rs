@@ -29,6 +29,8 @@ pub struct Vocabulary {
     pub slots: Vec<u16>,
     /// The commands of a level's task.
     pub commands: Vec<CommandForm>,
+    /// The words that the open goal names. They are offered first.
+    pub named: Vec<String>,
     pub hosts: BTreeSet<String>,
     /// The ports on which the nodes listen, which can differ from their names.
     pub client_ports: BTreeSet<u16>,
@@ -73,6 +75,7 @@ impl Vocabulary {
             keys: keys.into_iter().cloned().collect(),
             slots: slots.into_iter().collect(),
             commands: commands.iter().cloned().chain(question(shown)).collect(),
+            named: Vec::new(),
             hosts: addresses().map(|(host, _)| host).collect(),
             client_ports: addresses().map(|(_, port)| port).collect(),
             shell_words: Vec::new(),
@@ -84,7 +87,8 @@ impl Vocabulary {
         let fits = |found: &Vec<String>| begun.is_empty() || with_prefix(found, begun).count() > 0;
         self.of_task(words).filter(fits).unwrap_or_else(|| {
             let mut found = self.of_syntax(words);
-            let rank = |word: &String| COMMON.split(' ').take_while(|known| known != word).count();
+            let favourites = || self.named.iter().map(String::as_str).chain(COMMON.split(' '));
+            let rank = |word: &String| favourites().take_while(|known| known != word).count();
             found.sort_by_cached_key(rank);
             found
         })

@@ -35,13 +35,11 @@ pub struct Props {
     pub shown: Option<Rc<ViewState>>,
     pub motion: Playback,
     pub far_end: ConnectionStatus,
-    /// Whether the list of runs is here. If not, it is in the menu.
-    pub has_runs: bool,
 }
 
 #[component]
 pub fn Timeline(props: &Props) -> Html {
-    let Props { shown, motion, far_end, has_runs } = props;
+    let Props { shown, motion, far_end } = props;
     let client = use_lab_client();
     let on_move = &{
         let (client, shown) = (client.clone(), shown.clone());
@@ -104,7 +102,7 @@ pub fn Timeline(props: &Props) -> Html {
                         { control("back-to-lesson", t!("Back to the lesson (Home)"),
                             t!("Back to the lesson").into(), false, Control::Back, on_move) }
                     }
-                    if *has_runs && shown.lanes.len() > 1 {
+                    if shown.lanes.len() > 1 {
                         <Lanes shown={shown.clone()} {on_move} />
                     }
                     if let Some(served) = served {
@@ -156,7 +154,7 @@ pub fn control(
 
 /// Abbreviates a step: a short one such as `kill 7001` is kept, a longer one is cut to its verb or
 /// command.
-fn abbreviate(step: &str) -> &str {
+pub fn abbreviate(step: &str) -> &str {
     let mut words = step.split(' ').filter(|word| !word.ends_with('>') && *word != "CLUSTER");
     if step.len() <= "restart 7001".len() { step } else { words.next().unwrap_or(step) }
 }

@@ -1,4 +1,4 @@
-//! Plays a level up to the editor's caret, with the requests that a learner would send.
+//! Plays tasks up to the editor's caret, with the requests that a learner would send.
 
 use hashslot_lesson::format::{Block, Challenge, Move, Task, WrittenMove};
 use hashslot_lesson::level::ChallengeRequest;
@@ -9,36 +9,41 @@ use crate::request::{LessonRequest, PlayRequest, RunRequest};
 use crate::{Viewpoint, Workspace};
 
 impl Workspace {
-    /// Solves the blocks before `line`, up to the first whose solution fails.
-    pub(super) fn preview_level(&mut self, line: usize) {
-        let lesson = self.player.lesson().clone();
-        let is_passed =
-            |index: usize| lesson.blocks.get(index + 1).is_some_and(|next| next.line() <= line);
-        // The challenge has its own cluster, so the tour need not be played.
-        if let Some((index, task, challenge)) = lesson.challenge()
-            && task.line <= line
-        {
-            self.send_challenge(ChallengeRequest::Begin);
-            let solution = is_passed(index).then_some(&task.moves[..]);
-            if let Some(moves) = solution.or_else(|| way_at(task, challenge, line)) {
-                self.send_moves(moves);
-                self.send_challenge(ChallengeRequest::Finish);
+    /// Solves the open task or guess if it lies before `line`. Returns whether the next block is
+    /// open then.
+    pub(super) fn preview_task(&mut self, line: usize) -> bool {
+        let (lesson, index) = (self.player.lesson().clone(), self.player.block());
+        let is_passed = lesson.blocks.get(index + 1).is_some_and(|next| next.line() <= line);
+        match lesson.blocks.get(index) {
+            Some(Block::Task(task)) if task.challenge.is_some() => self.preview_challenge(line),
+            _ if !is_passed || !self.player.activity().is_on_main_run() => {}
+            Some(Block::Task(task)) if task.terminal.is_some() => {
+                self.send(PlayRequest::Level(LevelRequest::Workshop(WorkshopRequest::Skip)));
             }
+            Some(Block::Task(task)) => self.send_moves(&task.moves),
+            Some(Block::Quiz(quiz)) => {
+                let right = quiz.options.iter().position(|option| option.is_right);
+                self.send(PlayRequest::Lesson(LessonRequest::ChooseAll(Vec::from_iter(right))));
+            }
+            _ => {}
+        }
+        self.player.block() > index
+    }
+
+    /// Begins the challenge if `line` is in or behind it, and plays the way that has that line.
+    pub(super) fn preview_challenge(&mut self, line: usize) {
+        let lesson = self.player.lesson().clone();
+        let Some((index, task, challenge)) = lesson.challenge() else { return };
+        if line < task.line || self.player.challenge().is_some() {
             return;
         }
-        for (index, block) in lesson.blocks.iter().enumerate() {
-            match block {
-                _ if self.player.block() != index || !is_passed(index) => {}
-                Block::Task(task) if task.terminal.is_some() => {
-                    self.send(PlayRequest::Level(LevelRequest::Workshop(WorkshopRequest::Skip)));
-                }
-                Block::Task(task) => self.send_moves(&task.moves),
-                Block::Quiz(quiz) => {
-                    let right = quiz.options.iter().position(|option| option.is_right);
-                    self.send(PlayRequest::Lesson(LessonRequest::ChooseAll(Vec::from_iter(right))));
-                }
-                _ => {}
-            }
+
+        self.send_challenge(ChallengeRequest::Begin);
+        let is_passed = lesson.blocks.get(index + 1).is_some_and(|next| next.line() <= line);
+        let solution = is_passed.then_some(&task.moves[..]);
+        if let Some(moves) = solution.or_else(|| way_at(task, challenge, line)) {
+            self.send_moves(moves);
+            self.send_challenge(ChallengeRequest::Finish);
         }
     }
 

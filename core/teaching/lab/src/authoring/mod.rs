@@ -123,10 +123,8 @@ pub fn check(text: &str) -> Report {
 pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
     let place = Place::at(text, line);
     match action {
-        Action::Prediction(_) | Action::PredictStep | Action::Goal(_) | Action::Incident(_)
-            if parse(text).is_ok_and(|lesson| lesson.is_level()) =>
-        {
-            Err("A level has only tasks, steps and quizzes. Add one of these instead.".to_owned())
+        Action::Incident(_) if parse(text).is_ok_and(|lesson| lesson.has_tasks()) => {
+            Err("An incident cannot begin with tasks. Record it in a draft without any.".to_owned())
         }
         Action::Steps(steps) => {
             let block = Runs::after(place.before)?.lab_block(&parse_lines(steps)?);

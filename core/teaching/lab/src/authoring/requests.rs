@@ -123,10 +123,15 @@ impl Lab {
 
 impl Workspace {
     fn play_to_line(&mut self, line: usize) -> Result<(), Refusal> {
+        // A level's challenge has its own cluster, so the tour need not be played.
         if self.player.lesson().is_level() {
-            self.preview_level(line);
+            self.preview_challenge(line);
         }
-        while let Some((request, observation)) = self.next_input(line) {
+        loop {
+            if self.preview_task(line) {
+                continue;
+            }
+            let Some((request, observation)) = self.next_input(line) else { break };
             self.player.seek_present();
             self.player.answer(observation)?;
             self.player.play_to_pause();

@@ -19,8 +19,8 @@ const TOOLS: &str = "tools: add master, add replica, balance, move slots, stop, 
     replicate, remove, cut link, cut off, heal, move key, hand over, place, power off, power on";
 const NO_TASK: &str = "This is not a task yet: nothing that a level can check has changed. For \
                        example, stop a node, add a replica, or end with a command.";
-const NO_LEVEL: &str = "A task makes this lesson a level, which has only tasks, steps and quizzes \
-                        with one answer. Keep this as a goal, or begin a new level.";
+const NO_PLACE: &str = "This task does not fit here. In a workshop, every task needs \
+                        `tools: terminal`, and an incident has no tasks.";
 
 /// The measures that may become a condition, the most significant first, with their names.
 const MEASURES: [(Measure, &str); 10] = [
@@ -87,7 +87,7 @@ fn probe(place: &Place, steps: &[Step]) -> Result<Player, String> {
     runs::lesson_before(place.before)?;
     let head = ["Probe.", TOOLS, "when: nodes = 0", "when: nodes = 1", "solution: heal"];
     let rows = head.map(str::to_owned).into_iter().chain(steps.iter().map(button));
-    let level = ending_with(place, &fenced(KIND, rows)).ok_or(NO_LEVEL)?;
+    let level = ending_with(place, &fenced(KIND, rows)).ok_or(NO_PLACE)?;
     let last = level.blocks.len() - 1;
     let mut player = Player::try_new(level.into()).ok_or(runs::NO_CLUSTER)?;
     while player.block() < last {

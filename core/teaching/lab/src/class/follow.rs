@@ -7,6 +7,7 @@ use hashslot_lesson::{LessonState, Pause, RunnerRequest};
 use serde::{Deserialize, Serialize};
 
 use crate::RequestKind;
+use crate::level::LevelRequest;
 
 /// A participant's position in a lesson. It is serialized in the class's journal file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,6 +59,7 @@ pub fn step_towards(target: &Place, state: &LessonState, vote: &[usize]) -> Opti
         (RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. }, _) => {
             Some(RequestKind::ChooseAll { options: vote.to_vec() })
         }
+        (RunnerRequest::Task { .. }, _) => Some(RequestKind::Level(LevelRequest::Skip)),
         (RunnerRequest::Perform { .. }, _) => Some(RequestKind::RunBlock { block: state.block }),
         (
             RunnerRequest::Verdict { .. }

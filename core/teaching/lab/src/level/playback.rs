@@ -143,7 +143,7 @@ impl Workspace {
     }
 
     /// Shows the next frame or beat, whichever comes first.
-    pub(super) fn advance_in_level(&mut self) {
+    pub(crate) fn advance_in_level(&mut self) {
         self.index_milestones();
         let Some(clip) = self.clip() else { return self.show_present() };
         let (now, until) = (self.cursor.at, self.until());

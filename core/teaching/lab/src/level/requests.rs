@@ -1,4 +1,4 @@
-//! The lab's requests in a level.
+//! The lab's requests at a task or a challenge.
 
 use hashslot_lesson::level::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
@@ -7,11 +7,11 @@ use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::Workspace;
-use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest};
+use crate::request::{LessonRequest, PlayRequest, RunRequest};
 use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
 
-/// A request about a level.
+/// A request about a task or a challenge. Undo also works at a goal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -26,10 +26,12 @@ pub enum LevelRequest {
     /// Repeats a line of a workshop, answers its number, or skips its task.
     #[doc(hidden)]
     Workshop(WorkshopRequest),
+    /// Plays the solution of the open task, which then earns no mark.
+    Skip,
 }
 
 impl Workspace {
-    /// Handles a request while a level is open.
+    /// Handles a request while the learner acts on the main run.
     pub(crate) fn execute_in_level(
         &mut self,
         request: &RunRequest,
@@ -62,6 +64,17 @@ impl Workspace {
                     self.play_to_task();
                 }
             }
+            RunRequest::Play(PlayRequest::Level(LevelRequest::Skip)) => {
+                if self.player.activity() == Activity::Shell || self.player.challenge().is_some() {
+                    self.player.skip_task()?;
+                    self.milestones.clear();
+                    self.play_to_task();
+                } else {
+                    self.player.restart_task();
+                    self.milestones.clear();
+                    self.start_playback(Player::skip_task)?;
+                }
+            }
             RunRequest::Play(PlayRequest::HoldTask) => self.player.hold_task(),
             RunRequest::Play(PlayRequest::ReleaseTask) => {
                 self.player.release_task();
@@ -76,10 +89,6 @@ impl Workspace {
             )) => {}
             RunRequest::Play(PlayRequest::PlayOn | PlayRequest::Try(_)) => {
                 return Err(refusal!("in a level, time passes after each of your actions"));
-            }
-            RunRequest::Cursor(CursorRequest::Advance) => {
-                self.advance_in_level();
-                return Ok(self.shown(viewpoint));
             }
             RunRequest::Play(
                 PlayRequest::Lesson(
@@ -103,11 +112,12 @@ impl Workspace {
         Ok(self.shown(viewpoint))
     }
 
-    /// Advances the lesson to its next task, quiz or end, and moves the cursor to the end of the
-    /// run.
+    /// Advances a level to its next task, guess or end, and moves the cursor to the end of the run.
+    ///
+    /// In a lesson it stops behind the task, since the front end plays the other blocks.
     pub(crate) fn play_to_task(&mut self) {
         self.player.seek_present();
-        loop {
+        while self.player.activity().is_on_main_run() {
             match self.player.next() {
                 RunnerRequest::Task { .. } if self.player.pass_met_task() => {}
                 RunnerRequest::Task { .. } | RunnerRequest::Quiz { .. } | RunnerRequest::Done => {

@@ -1,7 +1,8 @@
 //! The part of the view state about a level.
 
 use hashslot_base::{SimDuration, Slot, Time, quote_arg, slot_of_key};
-use hashslot_lesson::format::{Gesture, Move, Task, reply_in};
+use hashslot_lesson::LESSON;
+use hashslot_lesson::format::{Block, Gesture, Move, Task, reply_in};
 use hashslot_lesson::judge::StepOutcome;
 use hashslot_lesson::level::{Action, ChallengeState, Offer};
 use hashslot_message::{Message, binary_fields};
@@ -21,7 +22,7 @@ const KEYS_MAX: usize = 48;
 const REPLY_LINES_MAX: usize = 4;
 const REPLY_MAX: usize = 90;
 
-/// The state of a level at the displayed time.
+/// The state of the tasks at the displayed time.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(remote = "Self")]
 #[non_exhaustive]
@@ -103,9 +104,27 @@ fn ran(action: &Action, is_over: bool, world: &World) -> Vec<Ran> {
 }
 
 impl Workspace {
-    /// Adds the state of the open level, if any, to `shown`.
+    /// Whether the picture is that of a task: one is open, or the text still speaks of its result.
+    pub(crate) fn shows_task(&self) -> bool {
+        let player = &self.player;
+        if player.activity().is_on_main_run() || self.unseen_actions > 0 {
+            return true;
+        }
+
+        let session = player.session();
+        let is_latest = |action: &Action| action.until == session.trace().len();
+        let needs_own_picture = matches!(
+            player.lesson().blocks.get(player.block()),
+            Some(Block::Goal(_) | Block::Predict(_))
+        );
+        session.current() == LESSON
+            && player.actions().last().is_some_and(is_latest)
+            && !needs_own_picture
+    }
+
+    /// Adds the state of the tasks to `shown`, while the picture is theirs.
     pub(crate) fn add_level(&mut self, shown: &mut ViewState) {
-        if !self.player.activity().is_on_main_run() {
+        if !self.shows_task() {
             return;
         }
         if shown.is_caught_up {
@@ -120,6 +139,7 @@ impl Workspace {
             self.restore_own_exchange(&mut shown.scene);
         }
         self.simplify_scene(shown, &level);
+        shown.replay_from = level.replay_from;
         shown.level = Some(level);
     }
 

@@ -1,7 +1,8 @@
 //! Makes the turns of a presentation, one block at a time, as the presenter gets there.
 
-use hashslot_lesson::format::{Block, Inline, Lesson, Markdown, Node};
+use hashslot_lesson::format::{Block, Exchange, Inline, Lesson, Markdown, Node};
 use hashslot_lesson::{Player, Refusal, RunnerRequest, refusal};
+use hashslot_sim::step::{Line, Step};
 use hashslot_view::Milestones;
 
 use super::{Asking, Content, pages};
@@ -117,6 +118,9 @@ impl Deck {
         match lesson.blocks.get(block) {
             Some(Block::Lab(lab)) => {
                 self.play(LessonRequest::RunBlock(block))?;
+                if self.driver.has_effects_ahead() && lab.exchanges.iter().any(sends_command) {
+                    self.add(Content::Commands { block }, sight);
+                }
                 let sight = self.add_moments(Workspace::stops_of_steps);
                 for steps in pages::of_output(lab, &self.driver.player.state()) {
                     self.add(Content::Output { block, steps }, sight);
@@ -283,6 +287,10 @@ impl Deck {
     fn request(&mut self, request: PlayRequest) -> Result<(), Refusal> {
         self.driver.handle(RunRequest::Play(request), &mut Viewpoint::default()).map(drop)
     }
+}
+
+fn sends_command(exchange: &Exchange) -> bool {
+    matches!(exchange.action, Line::Step(Step::Command { .. } | Step::RedisCli(_)) | Line::Shell(_))
 }
 
 fn prose_of(block: &Block) -> &[Node] {

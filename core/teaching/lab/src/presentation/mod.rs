@@ -69,6 +69,8 @@ pub enum Content {
     Solution { block: usize },
     /// The end of the lesson or tour.
     End,
+    /// The steps of a `lab` block, before the moments that show their effects.
+    Commands { block: usize },
 }
 
 /// The progress of a question.

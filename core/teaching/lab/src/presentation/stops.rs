@@ -3,6 +3,7 @@
 use hashslot_base::Time;
 use hashslot_sim::client::ClientNote;
 use hashslot_sim::event::EventKind;
+use hashslot_store::Reply;
 
 use crate::Workspace;
 use crate::view_state::ViewCursor;
@@ -17,7 +18,7 @@ impl Workspace {
         self.index_milestones();
         let session = self.player.session();
         let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
-        let layers = self.player.lesson().layers();
+        let layers = self.layers();
         let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
 
         let story = (self.until()..end).filter(|&at| moments.is_story_for(at, layers));
@@ -27,12 +28,24 @@ impl Workspace {
             EventKind::Client(note) if matches!(**note, ClientNote::Asked { .. }) => {
                 index + 1 == story.len()
             }
+            // The turn with the output has the command beside its OK.
+            EventKind::Client(note) => {
+                !matches!(&**note, ClientNote::Answered { reply, .. } if *reply == Reply::ok())
+            }
             _ => true,
         };
         let kept = (0..story.len()).filter(|&index| is_kept(index)).map(|index| story[index]);
         let stops = kept.map(|(position, event)| (position, event.at)).collect();
 
         thinned(stops, |position| moments.is_moment(position))
+    }
+
+    /// Whether one of those stops is an event of the cluster, and not of a client.
+    pub(super) fn has_effects_ahead(&mut self) -> bool {
+        let stops = self.stops_of_steps();
+        let trace = self.player.session().trace();
+        let mut events = stops.iter().filter_map(|stop| trace.get(stop.position?));
+        events.any(|event| matches!(event.kind, EventKind::Fact(_)))
     }
 
     /// The stops of the level's action that has just been played. The last one is its end.

@@ -96,7 +96,19 @@ impl Workspace {
                 work.entry(block).or_default().push(action.clone());
             }
         }
+        let verdicts = self.player.state().verdicts;
         for action in self.player.actions().iter().filter(|done| Some(done.block) != challenge) {
+            // The actions of a skipped task are the author's, and must not earn its mark.
+            let verdict = verdicts.get(&action.block);
+            if action.entry.is_none()
+                && matches!(verdict, Some(RunnerRequest::GoalVerdict { spent: None, .. }))
+            {
+                let log = work.entry(action.block).or_default();
+                *log = ActionLog::default();
+                log.push(Action::Level(LevelRequest::Skip));
+                continue;
+            }
+
             let lines = action.steps.iter().map(|done| done.step.to_string());
             let request = match &action.entry {
                 Some(entry) => LevelRequest::Workshop(entry.request.clone()),
@@ -104,7 +116,7 @@ impl Workspace {
             };
             work.entry(action.block).or_default().push(Action::Level(request));
         }
-        for (block, verdict) in self.player.state().verdicts {
+        for (block, verdict) in verdicts {
             let options = chosen_options(self.player.lesson(), &verdict).unwrap_or_default();
             let answer = match (verdict, &options[..]) {
                 (_, []) => continue,

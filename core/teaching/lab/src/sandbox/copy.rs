@@ -20,7 +20,7 @@ impl Lab {
     pub(crate) fn open_copy(&mut self, source: &str) -> LabResult {
         let player = Lesson::parse("copy.md", source)
             .ok()
-            .filter(|lesson| !lesson.is_level() && lesson.incident().is_none())
+            .filter(|lesson| !lesson.has_tasks() && lesson.incident().is_none())
             .and_then(|lesson| Player::try_new(lesson.into()))
             .ok_or_else(|| refusal!("this copy of a cluster is damaged: make a new one"))?;
         let (opened, at) = (LabSource::Copy(source.to_owned()), player.session().now());

@@ -30,6 +30,7 @@ use crate::reader::Reader;
 use crate::request::{CursorRequest, PlayRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind, ViewState};
 use crate::revision::Pending;
+use crate::sequence::Sequence;
 use crate::share_link::LabSource;
 use crate::view_state::{self, ViewCursor};
 use crate::viewpoint::Viewpoint;
@@ -53,6 +54,8 @@ pub(crate) struct Workspace {
     pub pending: Pending,
     /// The end of the last simulated minute that had no milestone.
     pub idle_until: Option<Time>,
+    /// The branch and the length of its trace, when an attempt was last found to be a dead end.
+    pub dead_end: Option<(usize, usize)>,
     /// The translatable notice of the last `Opened` response, held until that response is built.
     pub note: Option<Message>,
     /// Returns the user's locale. A function keeps the lab `Send`, which `dyn Locale` is not.
@@ -74,6 +77,7 @@ impl Workspace {
             actions: ActionLog::default(),
             pending: Pending::new(),
             idle_until: None,
+            dead_end: None,
             note: None,
             locale: || &English,
         }
@@ -81,10 +85,17 @@ impl Workspace {
 
     /// Handles a user's request, and then the pending work that has become due.
     pub fn respond(&mut self, request: RunRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        let is_move = matches!(request, RunRequest::Play(_));
         let mut response = match request {
             RunRequest::Play(PlayRequest::Do(line)) => self.type_line(line, viewpoint),
             request => self.handle_and_wait(request, viewpoint),
         }?;
+        if let ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } = &mut response
+            && is_move
+        {
+            self.check_for_dead_end();
+            shown.is_dead_end = self.dead_end.is_some();
+        }
         if let ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } = &mut response
             && self.replay_pending()
         {
@@ -161,6 +172,9 @@ impl Workspace {
         shown.live = self.live();
         shown.cli_at = self.cli_at();
         shown.is_caught_up = shown.is_present || self.is_at_horizon();
+        shown.replay_from = self.replay_start();
+        shown.is_dead_end = self.dead_end == Some(self.end_of_branch());
+        shown.sequence = Sequence::shown(&self.player, &shown.scene.shards, self.first_ahead());
         self.add_sandbox(&mut shown);
         self.add_level(&mut shown);
         if shown.live.is_some() || shown.sandbox.is_some() {
@@ -184,6 +198,16 @@ impl Workspace {
     pub fn until(&self) -> usize {
         let trace = self.player.session().trace();
         self.cursor.position.map_or_else(|| trace.at(self.cursor.at), |position| position + 1)
+    }
+
+    /// Plays the author's ways on copies, so it is called only when the attempt has changed.
+    pub(crate) fn check_for_dead_end(&mut self) {
+        self.dead_end = self.player.is_at_dead_end().then(|| self.end_of_branch());
+    }
+
+    fn end_of_branch(&self) -> (usize, usize) {
+        let session = self.player.session();
+        (session.current(), session.trace().len())
     }
 
     pub fn origin(&self) -> Time {

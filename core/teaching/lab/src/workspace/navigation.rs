@@ -1,6 +1,6 @@
 //! Navigation in time: moving the cursor through the simulated history, and extending the run.
 
-use hashslot_base::{SimDuration, Time};
+use hashslot_base::{Layers, SimDuration, Time};
 use hashslot_message::message;
 use hashslot_sim::step::Port;
 use hashslot_view::{self as view, Direction, Filter};
@@ -26,6 +26,7 @@ impl Workspace {
             CursorRequest::Seek(elapsed) => self.seek(elapsed),
             CursorRequest::ShowEvent(position) => self.show_event(position),
             CursorRequest::Pass(span) => self.pass(span),
+            CursorRequest::Advance if self.shows_task() => self.advance_in_level(),
             CursorRequest::Advance => self.advance(),
             CursorRequest::CatchUp => self.catch_up(),
             CursorRequest::See(by) => {
@@ -36,6 +37,13 @@ impl Workspace {
             CursorRequest::ShowTraffic(traffic) => viewpoint.traffic = traffic,
         }
         Ok(self.shown(viewpoint))
+    }
+
+    /// The layers that the author has chosen for the open block.
+    pub(crate) fn layers(&self) -> Layers {
+        let lesson = self.player.lesson();
+        let framed = lesson.framing_at(self.player.block()).and_then(|framing| framing.layers);
+        framed.unwrap_or_else(|| lesson.layers())
     }
 
     /// The displayed time; `None` if the end of the run is displayed.
@@ -51,7 +59,7 @@ impl Workspace {
         let session = self.player.session();
         let trace = session.trace();
         let moments = &self.milestones[session.current()];
-        let layers = self.player.lesson().layers();
+        let layers = self.layers();
         let is_shown = |position: usize, event: &hashslot_sim::event::Event| match filter {
             Filter::News => view::is_notable(event),
             Filter::Story => moments.is_story_for(position, layers),

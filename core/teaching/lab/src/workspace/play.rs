@@ -1,20 +1,29 @@
-//! The requests that change the run of an ordinary lesson.
+//! The requests that change the run between tasks, or in a lesson that has none.
 
 use hashslot_lesson::{Observation, Refusal, refusal};
 use hashslot_sim::step::{Line, Step};
 
 use super::{Kind, Workspace};
+use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest};
 use crate::response::{LabResult, ResponseKind};
 use crate::viewpoint::Viewpoint;
 
 impl Workspace {
     pub(super) fn play(&mut self, request: &PlayRequest, viewpoint: &mut Viewpoint) -> LabResult {
+        // The learner has moved on from the last task, even if its playback has not ended.
+        self.unseen_actions = 0;
+
         match request {
             PlayRequest::Lesson(request) => self.play_lesson(request)?,
             PlayRequest::Do(line) => return self.do_line(line.parsed.clone()?, viewpoint),
             PlayRequest::Incident(request) => return self.on_incident(*request, viewpoint),
             PlayRequest::Elapse(span) => return self.elapse(*span, viewpoint),
+            PlayRequest::Level(LevelRequest::Undo) => {
+                self.player.undo()?;
+                self.milestones.clear();
+                self.show_present();
+            }
             PlayRequest::Level(_) | PlayRequest::HoldTask | PlayRequest::ReleaseTask => {
                 return Err(refusal!("this cannot be asked of an open lesson"));
             }

@@ -5,12 +5,13 @@
 
 use hashslot_base::{Layer, SimDuration, Time};
 use hashslot_lesson::format::Block;
-use hashslot_lesson::{Horizon, Observation, Refusal, RunnerRequest};
+use hashslot_lesson::{Horizon, LESSON, Observation, Refusal, RunnerRequest, STEP_GAP};
 use hashslot_node::Fact;
 use hashslot_sim::event::{Event, EventKind};
 use hashslot_view as view;
 
 use crate::Workspace;
+use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest};
 use crate::view_state::ViewCursor;
 
@@ -59,6 +60,10 @@ impl Workspace {
                 RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. } => {
                     (Observation::ChosenAll(Vec::new()), LessonRequest::ChooseAll(Vec::new()))
                 }
+                RunnerRequest::Task { .. } => {
+                    self.skip_task()?;
+                    continue;
+                }
                 _ => (Observation::Seen, LessonRequest::Continue),
             };
             self.player.answer(observation)?;
@@ -70,13 +75,43 @@ impl Workspace {
         Ok(())
     }
 
+    /// Plays the solution of the open task without showing it, and records that.
+    pub(crate) fn skip_task(&mut self) -> Result<(), Refusal> {
+        self.player.skip_task()?;
+        self.milestones.clear();
+        self.actions.record(PlayRequest::Level(LevelRequest::Skip), None);
+        Ok(())
+    }
+
+    /// The time from which the last thing that the learner has played can be watched again: their
+    /// own branch, or the last block of steps.
+    pub(crate) fn replay_start(&self) -> Option<SimDuration> {
+        let session = self.player.session();
+        let start = match session.branch().from() {
+            Some((_, forked)) => forked.min(session.branches()[LESSON].ends_at()),
+            None => {
+                let (blocks, done) = (&self.player.lesson().blocks, self.player.done());
+                let last = done.last()?;
+                let block = blocks.iter().rfind(|block| block.line() < last.line)?;
+                if matches!(block, Block::Lab(lab) if lab.is_setup()) {
+                    return None;
+                }
+                let first = done.iter().find(|step| step.line > block.line())?;
+                session.trace().get(first.position)?.at
+            }
+        };
+
+        // The first step has happened by its own instant.
+        Some(start.since(self.origin()).saturating_sub(STEP_GAP))
+    }
+
     /// Shows the next stop of the story that does not reveal the open prediction's answer, or a
     /// frame of the wait before it. Without such a stop, calls `catch_up`.
     pub(crate) fn advance(&mut self) {
         self.index_milestones();
         let session = self.player.session();
         let (trace, moments) = (session.trace(), &self.milestones[session.current()]);
-        let layers = self.player.lesson().layers();
+        let layers = self.layers();
         let end = self.player.horizon().map_or(trace.len(), |horizon| horizon.position);
 
         let mut ahead = self.first_ahead()..end;

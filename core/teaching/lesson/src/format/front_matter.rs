@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostics;
 use super::preprocess::as_yaml;
-use super::settings::{self, Keys, Located, Settings, SettingsError};
+use super::settings::{self, Keys, Located, Settings, SettingsError, has_word};
 use super::staging::{self, Staging};
 use super::{config, normalize};
 
@@ -48,6 +48,9 @@ pub struct FrontMatter {
     /// The redis.conf of every node; empty if there is none.
     #[serde(default)]
     pub config: String,
+    /// Whether `kind: lesson` makes a file with tasks a lesson, and not a level.
+    #[serde(default)]
+    pub is_lesson: bool,
 }
 
 /// A lesson's initial nodes: either a formed, converged cluster without keys, or empty nodes that
@@ -125,6 +128,8 @@ const KEYS: Keys = &[
     ("about", "about: How six nodes notice that one is gone."),
     ("minutes", "minutes: 15"),
     ("misconception", "misconception: \"The cluster knows that a node is dead.\""),
+    ("kind", "kind: lesson"),
+    ("covers", "covers: none"),
     ("lang", "lang: zh"),
     ("needs", "needs: hash-slots, redirects"),
     ("broken-rule", "broken-rule: forgets-votes"),
@@ -218,6 +223,7 @@ fn read_settings(
     let title = settings.required("title", Settings::text)?.value;
     let about = settings.required("about", Settings::text)?.value;
     let misconception = settings.required("misconception", Settings::text)?.value;
+    let is_lesson = has_word(&mut settings, ("kind", "lesson"), diagnostics)?;
     let lang = settings.text("lang")?.map(|tag| check_lang(tag, diagnostics));
     let needs = settings.text("needs")?.map(|needs| split_list(&needs.value)).unwrap_or_default();
     let broken_rule = settings.text("broken-rule")?.and_then(|name| check_rule(&name, diagnostics));
@@ -254,6 +260,7 @@ fn read_settings(
         cluster,
         staging,
         config,
+        is_lesson,
     }))
 }
 

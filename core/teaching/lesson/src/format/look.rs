@@ -1,13 +1,14 @@
-//! The `look` block: opens and highlights UI elements. It has no effect in tests.
+//! The `look` block: opens and highlights UI elements, and frames the picture. It has no effect on
+//! the run.
 
 use hashslot_base::{TextError, nearest};
 use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
-use super::Block;
 use super::blocks::Fence;
 use super::diagnostic::Diagnostics;
 use super::names::Names;
+use super::{Block, Framing};
 
 /// A `look` block: UI elements to highlight, one per line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,6 +17,9 @@ pub struct Look {
     pub line: usize,
     /// The elements to highlight.
     pub sights: Vec<LookTarget>,
+    /// What the picture shows from here on, if the block decides that.
+    #[serde(default)]
+    pub framing: Option<Framing>,
 }
 
 /// A UI element that a `look` block highlights.
@@ -72,8 +76,22 @@ pub(super) fn read(
     names: &mut Names,
 ) -> Option<Block> {
     let mut sights = Vec::new();
+    let mut framing: Option<Framing> = None;
     let is_written = |text: &str| !text.trim().is_empty();
     for row in fence.rows().filter(|row| is_written(row.text)) {
+        if let Some((key, value)) = row.text.split_once(':')
+            && let key = key.trim().to_ascii_lowercase()
+            && Framing::KEYS.contains(&key.as_str())
+        {
+            let framing = framing.get_or_insert_default();
+            match framing.read(&key, value.trim(), row.text) {
+                Ok(()) if key == "nodes" => names.check_nodes(&framing.nodes, row, diagnostics),
+                Ok(()) => {}
+                Err(error) => diagnostics.add(row.number, error),
+            }
+            continue;
+        }
+
         match read_target(row.text) {
             Ok(sight) => {
                 names.check_nodes(&sight.ports(), row, diagnostics);
@@ -86,7 +104,7 @@ pub(super) fn read(
         diagnostics.add_line(fence.line, "this points at nothing", "for example: `beliefs 7001`");
     }
     let line = fence.line;
-    Some(Block::Look(Look { line, sights }))
+    Some(Block::Look(Look { line, sights, framing }))
 }
 
 pub(crate) fn read_target(text: &str) -> Result<LookTarget, TextError> {
@@ -96,6 +114,9 @@ pub(crate) fn read_target(text: &str) -> Result<LookTarget, TextError> {
     let Some((_, example, read)) = TARGETS.iter().find(|(name, _, _)| *name == word) else {
         let names = || TARGETS.iter().map(|(name, _, _)| *name);
         let help = match nearest(word, names()) {
+            _ if Framing::KEYS.contains(&word) => {
+                format!("write it with a colon: `{word}: {rest}`")
+            }
             Some(near) => format!("did you mean `{near}`?"),
             None => format!("one of: {}", names().collect::<Vec<_>>().join(", ")),
         };

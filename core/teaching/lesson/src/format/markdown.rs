@@ -39,6 +39,17 @@ pub enum Node {
     Rule,
 }
 
+impl Node {
+    /// The title and the text of a folded note, which is a quote that begins with a heading.
+    pub fn as_note(&self) -> Option<(&[Inline], &[Node])> {
+        let Node::Quote(nodes) = self else { return None };
+        match &nodes[..] {
+            [Node::Heading { inlines, .. }, text @ ..] if !text.is_empty() => Some((inlines, text)),
+            _ => None,
+        }
+    }
+}
+
 /// A run of text within a block.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "fields are described with their variant")]

@@ -21,6 +21,7 @@ mod exercise;
 pub(crate) mod expected;
 pub(crate) mod failure;
 pub(crate) mod finding;
+mod framing;
 mod front_matter;
 mod goal;
 mod incident;
@@ -33,6 +34,8 @@ pub(crate) mod predict;
 mod preprocess;
 mod quiz;
 mod scheme;
+#[doc(hidden)]
+pub mod sequence;
 mod settings;
 mod setup;
 mod spacing;
@@ -60,6 +63,7 @@ pub use expected::{ExpectedLine, Ids, Order, Pattern, Piece, escape, matches};
 pub use failure::first_failure;
 pub use finding::{Finding, Flaw, Mismatch, TaskFlaw};
 pub use finding::{error_in, error_of};
+pub use framing::Framing;
 pub use front_matter::{FrontMatter, Stage};
 pub(crate) use goal::sender_of;
 pub use goal::{Budget, ConditionKind, Goal, GoalCondition, RefusedCommand, StepUse, Unit};
@@ -188,6 +192,7 @@ impl Lesson {
             about: text.to_owned(),
             minutes: 1,
             lang: None,
+            is_lesson: false,
             misconception: String::new(),
             needs: Vec::new(),
             variants: Vec::new(),

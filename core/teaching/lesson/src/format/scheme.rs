@@ -18,6 +18,8 @@ use super::{
 pub struct Scheme {
     setup: Setup,
     variants: Vec<Vec<String>>,
+    /// The quizzes of a level earn no points.
+    is_level: bool,
     blocks: Vec<Marked>,
 }
 
@@ -96,6 +98,7 @@ impl Scheme {
         Scheme {
             setup: setup_of(&lesson.front),
             variants: lesson.front.variants.clone(),
+            is_level: lesson.is_level(),
             blocks: lesson.blocks.iter().filter_map(Marked::of).collect(),
         }
     }

@@ -332,6 +332,21 @@ fn is_null(text: &str) -> bool {
     matches!(text, "" | "~" | "null" | "Null" | "NULL")
 }
 
+/// Reads a key that has only one valid value, `word`. Returns whether the key is present.
+pub(super) fn has_word(
+    settings: &mut Settings,
+    (key, word): (&'static str, &str),
+    diagnostics: &mut super::diagnostic::Diagnostics,
+) -> Result<bool, SettingsError> {
+    let Some(written) = settings.text(key)? else { return Ok(false) };
+    if !written.value.eq_ignore_ascii_case(word) {
+        let message = format!("`{key}` cannot be `{}`", written.value);
+        let help = format!("write `{key}: {word}`, or leave this line out");
+        super::front_matter::report_invalid(&written, &message, &help, diagnostics);
+    }
+    Ok(true)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

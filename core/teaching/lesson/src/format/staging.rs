@@ -10,10 +10,10 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::Diagnostics;
 use super::front_matter::{report_invalid, split_list};
-use super::settings::{Located, Settings, SettingsError};
+use super::settings::{Located, Settings, SettingsError, has_word};
 use super::{Block, Lesson};
 
-/// A lesson's display settings: the front matter keys `layers`, `follow` and `names`.
+/// A lesson's display settings: the front matter keys `layers`, `follow`, `names` and `covers`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Staging {
     /// The layers shown initially; `None` to infer them from the steps.
@@ -22,6 +22,9 @@ pub struct Staging {
     pub follow: Vec<String>,
     /// Display names, as pairs of a port or client name and its label.
     pub names: Vec<(String, String)>,
+    /// Whether the stage hides nothing during a prediction: `covers: none`.
+    #[serde(default)]
+    pub is_uncovered: bool,
 }
 
 /// The maximum length of a display name, in characters, so that it fits on a card.
@@ -39,6 +42,7 @@ pub(super) fn read(
     diagnostics: &mut Diagnostics,
 ) -> Result<Staging, SettingsError> {
     Ok(Staging {
+        is_uncovered: has_word(settings, ("covers", "none"), diagnostics)?,
         layers: settings.text("layers")?.map(|written| read_layers(&written, diagnostics)),
         follow: settings.text("follow")?.map(|keys| split_list(&keys.value)).unwrap_or_default(),
         names: settings
@@ -101,7 +105,11 @@ impl Lesson {
         {
             return DEFAULT_LAYERS.into_iter().collect();
         }
-        steps.into_iter().flat_map(step_layers).collect()
+
+        // A setting in the front matter is as much the subject as one that a step makes.
+        let settings = self.front.config.lines().filter_map(|line| line.split_whitespace().next());
+        let of_settings = settings.flat_map(|name| keyword_layers(name.as_bytes()));
+        steps.into_iter().flat_map(step_layers).chain(of_settings).collect()
     }
 }
 
@@ -199,6 +207,7 @@ mod tests {
         assert_eq!(layers("", "$ kill 7001"), ["messages", "opinions"]);
         assert_eq!(layers("", "$ config 7000 maxmemory 1mb"), ["memory"]);
         assert_eq!(layers("", "7000> config set APPENDONLY no"), ["clients", "disk"]);
+        assert_eq!(layers("config: maxmemory 4mb", "> SET a 1"), ["keys", "clients", "memory"]);
     }
 
     #[test]

@@ -16,6 +16,7 @@ use hashslot_sim::session::{Branch, Session};
 use hashslot_sim::step::{ClientName, Line, Port, Step};
 use serde::{Deserialize, Serialize};
 
+use super::NearMiss;
 use crate::Refusal;
 use crate::format::{ConditionKind, Goal, GoalCondition, Measure, StepUse};
 use crate::judge::{Counters, Evidence, StepOutcome, moved_keys, released, replicas_in};
@@ -124,6 +125,18 @@ impl<'a> Attempt<'a> {
             let mut notes = self.goal.notes.iter();
             notes.position(|(when, _)| !evidence.steps.is_empty() && evidence.holds(when))
         })
+    }
+
+    /// The way in which the last command has just missed the goal, if it has.
+    pub fn near_miss(&self) -> Option<NearMiss> {
+        self.with_evidence(|evidence| NearMiss::of(self.goal, evidence))
+    }
+
+    /// The last instant before the learner's last step; `None` if the attempt began with it.
+    pub fn time_before_last_step(&self) -> Option<Time> {
+        let last = self.steps().into_iter().rfind(|done| !done.step.only_waits())?;
+        let has_earlier = last.at > self.before.ends_at();
+        has_earlier.then(|| Time::from_micros(last.at.micros() - 1))
     }
 
     /// Whether each reply that the goal asks for is the output of a step.

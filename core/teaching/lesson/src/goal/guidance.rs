@@ -34,7 +34,10 @@ impl Goal {
             begins_with(args, words) && client.as_ref().is_none_or(|client| client == sender)
         };
         let step = self.solution.iter().map(|written| &written.step).rfind(is_match)?;
-        (self.use_of(step) == StepUse::Free).then_some(step)
+
+        // EXEC is free, but it ends the learner's transaction instead of checking it.
+        let is_read = self.use_of(step) == StepUse::Free && !words[0].eq_ignore_ascii_case("exec");
+        is_read.then_some(step)
     }
 
     /// Whether the solution lets time pass before it does anything.

@@ -39,7 +39,7 @@ pub fn flaws(session: &Session, goal: &Goal) -> Vec<Finding> {
 }
 
 /// Whether this run reaches the goal, either now or after waiting.
-fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
+pub(super) fn reaches_goal(session: &mut Session, goal: &Goal, since: Time) -> bool {
     if is_reached(session, goal, since) {
         return true;
     }

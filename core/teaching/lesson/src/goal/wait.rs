@@ -36,9 +36,10 @@ pub fn useful_wait(session: &Session, goal: &Goal, trigger: Trigger) -> Option<S
     }
     let (used, since) = attempt.tools_used();
     let states_hold_at = (!used.is_empty()).then(|| when_states_hold(session, goal)).flatten();
-    // Allow a wait that misses a timed goal only if the learner asked for it or has no steps left.
-    // Otherwise the wait could use up the time window for their next step.
-    let may_fail = trigger == Trigger::Request || attempt.spent() >= goal.budget.most;
+    // A wait that misses a timed goal could use up the time window for the learner's next step.
+    // Once they have taken as many steps as the solution, time passes as it would after that.
+    let enough = goal.par().min(goal.budget.most);
+    let may_fail = trigger == Trigger::Request || attempt.spent() >= enough;
     let is_timed = longest(goal).is_some_and(|held| held > SimDuration::ZERO);
     if is_timed && states_hold_at.is_none() && !may_fail {
         return None;

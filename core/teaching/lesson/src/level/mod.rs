@@ -9,6 +9,7 @@
 //! After the learner's moves (`offers`, `rules`), a `day` is played and gets a `score`.
 
 mod challenge;
+mod correction;
 mod day;
 pub mod gesture_lines;
 mod offers;
@@ -31,6 +32,7 @@ use crate::format::{Mismatch, Move};
 use crate::judge::{Counters, Evidence, StepOutcome, replicas_in};
 use crate::workshop::{Entry, WorkshopRequest};
 pub use challenge::{ChallengeRequest, ChallengeState};
+pub(crate) use correction::{corrected_by, final_plan};
 pub use day::DayFault;
 pub(crate) use day::{close_shop, run_day, run_hidden};
 pub(crate) use offers::Board;
@@ -79,6 +81,8 @@ pub struct Action {
     pub kind: ActionKind,
     /// The steps as moves: their gesture, or else each step.
     pub moves: Vec<Move>,
+    /// The index, among the actions of the task, of the move that this one replaces in the plan.
+    pub(crate) corrects: Option<usize>,
     /// The score, if a try at the challenge has ended with this action.
     pub score: Option<Score>,
     /// The challenge's hidden steps that failed during this action.
@@ -102,6 +106,7 @@ impl Action {
             note: None,
             kind,
             moves: Vec::new(),
+            corrects: None,
             score: None,
             failures: Vec::new(),
             entry: None,
@@ -144,5 +149,5 @@ pub(crate) fn moves_in(actions: &[Action]) -> u32 {
         let moves = action.moves.iter().filter(|what| !matches!(what, Move::Step(Step::Answer(_))));
         moves.count() as u32 + action.steps.iter().map(|done| done.redirects_followed).sum::<u32>()
     };
-    actions.iter().filter(|action| action.kind == ActionKind::Move).map(cost).sum()
+    final_plan(actions).filter(|action| action.kind == ActionKind::Move).map(cost).sum()
 }

@@ -24,7 +24,7 @@ impl Lesson {
         if let Some((block, ..)) = self.challenge() {
             solved.blocks.truncate(block);
         }
-        if !solved.is_level() && !solved.blocks.iter().any(Block::uses_shell) {
+        if !solved.has_tasks() && !solved.blocks.iter().any(Block::uses_shell) {
             return solved;
         }
 

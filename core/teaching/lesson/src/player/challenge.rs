@@ -3,11 +3,10 @@
 use hashslot_sim::Session;
 
 use super::Player;
-use super::level::TaskState;
 use crate::format::{Challenge, Move, Task, WrittenMove};
 use crate::level::{
     Action, ActionKind, ChallengeRequest, ChallengeState, DayBar, Score, StarState, close_shop,
-    evidence, moves_in, run_day, run_hidden,
+    evidence, final_plan, moves_in, run_day, run_hidden,
 };
 use crate::{Mode, Refusal, RunnerRequest, STEP_GAP, refusal};
 
@@ -30,7 +29,7 @@ impl Player {
         let (block, _, challenge) = self.lesson().challenge()?;
         let actions = self.actions_in(block);
         let result = actions.last()?.score.clone();
-        let TaskState { tries, snapshots, .. } = &self.tasks;
+        let tries = &self.tasks.tries;
         let shown = actions.partition_point(|action| action.span.0 <= self.session.now());
         let evidence = evidence(&self.session, &actions[..shown]);
         let live = challenge.stars.iter().map(|star| StarState::of(star, &evidence, None));
@@ -46,7 +45,7 @@ impl Player {
             first_chart: tries.first_chart.clone(),
             best: tries.best,
             tries: tries.count,
-            can_undo: !snapshots.is_empty() && !self.counts_questions(),
+            can_undo: self.can_undo(),
         })
     }
 
@@ -137,8 +136,8 @@ impl Player {
         let begin = Action { failures, ..Action::at(&self.session, block, ActionKind::Begin) };
         self.tasks.actions.push(begin);
         self.tasks.snapshots.clear();
-        if self.mode == Mode::Learn {
-            // A front end would look these records up in the new trace.
+        // A lesson's text goes on showing the output of its steps.
+        if self.mode == Mode::Learn && self.lesson().is_level() {
             self.done.clear();
         }
         self.tasks.tries.chosen = vec![0; challenge.choices.len()];
@@ -213,5 +212,5 @@ impl Player {
 }
 
 fn plan_of(actions: &[Action]) -> Vec<Move> {
-    actions.iter().flat_map(|action| action.moves.clone()).collect()
+    final_plan(actions).flat_map(|action| action.moves.clone()).collect()
 }

@@ -7,6 +7,7 @@ use hashslot_sim::step::Line;
 use super::{LESSON, Player, SOLUTION};
 use crate::format::{Block, Goal};
 use crate::goal::attempt::Attempt;
+use crate::goal::is_dead_end;
 use crate::level::Operator;
 use crate::{Observation, Refusal, RunnerRequest, refusal, transcript};
 
@@ -52,6 +53,32 @@ impl Player {
     #[doc(hidden)]
     pub fn is_before_attempt(&self) -> bool {
         self.session.current() == LESSON && self.goal().is_some()
+    }
+
+    /// Takes back the last step of the attempt, with the waits after it.
+    pub(super) fn undo_step(&mut self) -> Result<(), Refusal> {
+        if !self.is_at_attempt() {
+            return Err(refusal!("there is nothing to undo"));
+        }
+
+        self.seek_present();
+        let name = self.session.branch().name().to_owned();
+        match self.attempt().and_then(|attempt| attempt.time_before_last_step()) {
+            Some(at) => {
+                self.session.seek(at);
+                self.session.fork(name);
+            }
+            None => self.back_to_lesson(),
+        }
+        Ok(())
+    }
+
+    /// Whether the open goal's attempt has come to a point from which none of the author's ways
+    /// reaches it. This plays them, so it is slow.
+    #[doc(hidden)]
+    pub fn is_at_dead_end(&self) -> bool {
+        let is_open = matches!(self.next(), RunnerRequest::Goal { .. }) && self.is_at_attempt();
+        is_open && self.goal().is_some_and(|goal| is_dead_end(&self.session, goal))
     }
 
     /// Plays the goal's solution on a new branch.

@@ -11,7 +11,9 @@ use super::{Activity, Player};
 use crate::format::{Challenge, Gesture, Measure, Move, Task};
 use crate::guide::Guide;
 use crate::judge::{StepOutcome, moved_keys};
-use crate::level::{Action, ActionKind, evidence, moves_in, time_to_rest};
+use crate::level::{
+    Action, ActionKind, ChallengeRequest, corrected_by, evidence, moves_in, time_to_rest,
+};
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
 
 /// The maximum number of actions in a level. Bounds undo memory and a share link's replay time.
@@ -88,7 +90,12 @@ impl Player {
             None => steps.iter().cloned().map(Move::Step).collect(),
         };
         let limit = task.challenge.as_ref().map_or(u32::MAX, |challenge| challenge.limit);
-        if kind == ActionKind::Move && moves_in(self.actions_in(block)) >= limit {
+        let challenge = task.challenge.as_ref();
+        let corrects = challenge.and_then(|it| corrected_by(it, self.actions_in(block), &moves));
+        if kind == ActionKind::Move
+            && corrects.is_none()
+            && moves_in(self.actions_in(block)) >= limit
+        {
             return Err(refusal!("you have no moves left: undo one, or open the shop"));
         }
         if self.actions().len() >= ACTIONS_MAX {
@@ -96,7 +103,8 @@ impl Player {
         }
         self.seek_present();
         let mut session = self.session.clone();
-        let action = Action { moves, ..perform(&mut session, task, (block, kind), &steps)? };
+        let action =
+            Action { moves, corrects, ..perform(&mut session, task, (block, kind), &steps)? };
         let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
         self.commit(action, session);
         match &task.challenge {
@@ -167,12 +175,15 @@ impl Player {
         }
     }
 
-    /// Takes the last action of a level back.
+    /// Takes the last action in a task back, or the last step towards the open goal.
     ///
     /// # Errors
     ///
     /// If there is none, or the challenge counts questions.
     pub fn undo(&mut self) -> Result<(), Refusal> {
+        if self.is_at_goal() {
+            return self.undo_step();
+        }
         if self.activity() == Activity::Shell {
             return self.undo_line().map(drop);
         }
@@ -180,6 +191,13 @@ impl Player {
             return Err(refusal!("a question cannot be taken back: go on, or try again"));
         }
         self.take_back()
+    }
+
+    pub(super) fn can_undo(&self) -> bool {
+        match self.is_at_goal() {
+            true => self.is_at_attempt(),
+            false => !self.tasks.snapshots.is_empty() && !self.counts_questions(),
+        }
     }
 
     /// Whether a challenge with `ask` has begun. The learner keeps what a reply has told them.
@@ -208,6 +226,37 @@ impl Player {
         while self.actions().last().is_some_and(|action| action.block == block)
             && self.take_back().is_ok()
         {}
+    }
+
+    /// Goes on without a mark for the current task. Its solution is played in place of the
+    /// learner's actions, because the next blocks begin where it ends.
+    ///
+    /// # Errors
+    ///
+    /// If no task is open.
+    #[doc(hidden)]
+    pub fn skip_task(&mut self) -> Result<(), Refusal> {
+        let block = self.block();
+        let task = self.task().ok_or_else(|| refusal!("there is no task to skip"))?;
+        if task.challenge.is_some() {
+            return self.request(ChallengeRequest::Skip);
+        }
+        if task.terminal.is_some() {
+            self.skip()?;
+            return if self.offers_rebuild() { self.rebuild() } else { Ok(()) };
+        }
+
+        self.restart_task();
+        if self.solve_task().is_err() || self.block() == block {
+            // An earlier task was done in another way, so the solution does not fit.
+            self.restart_task();
+            self.seek_present();
+            let session = self.session.clone();
+            self.commit(Action::at(&session, block, ActionKind::Look), session);
+            self.runner.enter(block + 1);
+        }
+        self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent: None });
+        Ok(())
     }
 }
 

@@ -313,6 +313,13 @@ impl Player {
             self.back_to_lesson();
         }
         let ask = self.next();
+
+        // Undo must not reopen a scored question, or take back steps that the text has shown.
+        let is_text = matches!(ask, RunnerRequest::Show { .. } | RunnerRequest::Look { .. });
+        if !is_text && self.activity() == Activity::Lesson {
+            self.tasks.snapshots.clear();
+        }
+
         if matches!(
             (&ask, &observation),
             (RunnerRequest::GoalVerdict { .. }, Observation::WhatIf(_))
@@ -415,10 +422,12 @@ impl Player {
             verdicts,
             spent: attempt.as_ref().map_or(0, |attempt| attempt.spent()),
             note: attempt.as_ref().and_then(|attempt| attempt.note()),
+            near_miss: attempt.as_ref().and_then(|attempt| attempt.near_miss()),
             is_out_of_steps: attempt.is_some_and(|attempt| attempt.is_out_of_steps(&checks)),
             checks,
             horizon: self.horizon().map(|horizon| horizon.position),
             shows_result: self.branches.shows_result,
+            can_undo: self.can_undo(),
             redirect_targets: self.redirect_targets(),
         }
     }

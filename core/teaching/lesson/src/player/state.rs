@@ -6,7 +6,7 @@ use hashslot_base::SimDuration;
 use serde::{Deserialize, Serialize};
 
 use super::Pause;
-use crate::goal::Check;
+use crate::goal::{Check, NearMiss};
 use crate::runner::RunnerRequest;
 
 /// The progress of a lesson, for display.
@@ -40,6 +40,12 @@ pub struct LessonState {
     /// The index in the current goal's `notes` of the feedback on the attempt, if any.
     #[serde(default)]
     pub note: Option<usize>,
+    /// The way in which the last command of the attempt has just missed the current goal.
+    #[serde(default)]
+    pub near_miss: Option<NearMiss>,
+    /// Whether there is a move that Undo would take back.
+    #[serde(default)]
+    pub can_undo: bool,
 }
 
 impl LessonState {

@@ -91,10 +91,7 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
         // `MOVED 866 127.0.0.1:7000` becomes `MOVED 866 :7000` where room is short.
         let is_crowded = layout.is_narrow() || messages.len() > 2;
         let mut label = sources.render(&message.label);
-        if message.kind == MessageKind::Error
-            && layout.caption.is_some()
-            && sources.caption.is_some()
-        {
+        if message.kind == MessageKind::Error && sources.level.is_some() {
             // The caption has the whole reply, so the error's code is enough.
             let code = label.find(|letter: char| !letter.is_ascii_uppercase());
             label.truncate(code.filter(|&length| length >= 3).unwrap_or(label.len()));

@@ -4,7 +4,6 @@
 //! above the cards.
 
 mod bar;
-mod caption;
 mod client_card;
 mod client_overflow;
 mod hash_ring;
@@ -24,7 +23,6 @@ mod silences;
 pub(crate) mod stream;
 mod zones;
 
-pub use caption::failover as failover_sentence;
 pub use messages::visible_messages;
 pub use node_card::NodeCard;
 pub(crate) use node_card::role_name;

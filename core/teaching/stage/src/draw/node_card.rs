@@ -55,6 +55,8 @@ pub struct NodeCard {
     is_acting: bool,
     /// Whether a prediction hides all but the title.
     is_covered: bool,
+    /// Whether the node has joined no cluster, or was removed from it.
+    is_stranger: bool,
     /// Whether the node is drawn as a tile or a cell, without a header.
     is_tile: bool,
     metrics: Metrics,
@@ -94,6 +96,8 @@ impl NodeCard {
         let title = sources.locale.node(node.port);
         // The copy of a container has the same name twice, and the lesson's may be shortened.
         let name = name(sources, node).filter(|name| observed.is_none() && !title.ends_with(name));
+        let is_stranger = sources.scene.strangers.contains(&node.port);
+        let role = if is_stranger { message!("not a member") } else { role_name(node.role) };
         let note = observed.and_then(observed_note).or_else(|| note(sources, node, truth));
         let note = match (note, unseen) {
             (Some([_, note]), Some(keys)) => {
@@ -109,7 +113,7 @@ impl NodeCard {
             is_tab_stop: !is_tile,
             title,
             is_named: name.is_some(),
-            subtitle: name.unwrap_or_else(|| sources.render(&role_name(node.role))),
+            subtitle: name.unwrap_or_else(|| sources.render(&role)),
             note: note.unwrap_or_default(),
             rows,
             hue: spot.hue,
@@ -122,6 +126,7 @@ impl NodeCard {
                 || is_tile && observed.is_some() && sources.chosen == Some(node.port),
             is_acting: sources.moment().is_some_and(|moment| moment.is_actor(node.port)),
             is_covered: false,
+            is_stranger,
             is_tile,
             metrics,
         };
@@ -146,6 +151,7 @@ impl NodeCard {
             truth: None,
             flagged_by: Default::default(),
             is_covered: true,
+            is_stranger: false,
             ..self
         }
     }
@@ -202,7 +208,8 @@ impl NodeCard {
         let (role, truth) = (self.role_class(), truth_class(self.truth, self.contact));
         let marked = if self.is_marked { "marked" } else { "" };
         let acting = if self.is_acting { "acting" } else { "" };
-        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked, acting])
+        let stranger = if self.is_stranger { "stranger" } else { "" };
+        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked, acting, stranger])
             .with(Attribute::Transform, translate(self.area))
     }
 
@@ -322,6 +329,7 @@ fn note(
             [message!("busy with one command"), message!("busy")]
         }
         (Some(ProcessStatus::Paused), _) => same(message!("paused")),
+        _ if sources.scene.strangers.contains(&node.port) => return None,
         (_, RoleOnStage::Replica { of: Some(master) }) => {
             same(message!("of {master}", master = Arg::Node(master)))
         }

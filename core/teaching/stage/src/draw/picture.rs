@@ -8,9 +8,7 @@ use super::client_card::{self, Client};
 use super::pen::Pen;
 use super::shapes::{decorative, group, rect};
 use super::shop::{self, Lane, ShopCard};
-use super::{
-    NodeCard, bar, caption, links, messages, moves, network, phases, silences, stream, zones,
-};
+use super::{NodeCard, bar, links, messages, moves, network, phases, silences, stream, zones};
 use crate::geometry::{Point, Rect, Route, Size};
 use crate::layout::labels::Labels;
 use crate::layout::side_by_side;
@@ -149,7 +147,7 @@ impl Picture {
     fn content(&self, sources: &Sources) -> (Markup, (f64, f64)) {
         let (layout, metrics, measure) = (&self.layout, self.layout.metrics, sources.measure);
         let mut bounds = Rect::of(layout.size).grown(-3.0);
-        let below = layout.stream.or(layout.phases).or(layout.caption);
+        let below = layout.stream.or(layout.phases);
         bounds.bottom = below.map_or(bounds.bottom, |band| band.top);
         let mut labels = Labels::new(bounds, metrics.font, measure);
         let toolbar = match layout.is_narrow() {
@@ -192,7 +190,6 @@ impl Picture {
         let (phases, phases_area) = phases::draw(sources).unzip();
         let band_bottom = phases_area.or(strip_area).map(|area| area.bottom);
         let bottom = bottom.max(band_bottom.or(frame_bottom).unwrap_or_default());
-        let (caption, caption_bottom) = caption::draw(sources, bottom).unzip();
         let content = Markup::List(vec![
             decorative(self.lanes.iter().map(|lane| lane.draw(sources))),
             links::connections(sources, layout, &self.clients),
@@ -219,9 +216,8 @@ impl Picture {
             circle.into(),
             strip.into(),
             phases.into(),
-            caption.into(),
         ]);
-        (content, (top, caption_bottom.unwrap_or(bottom)))
+        (content, (top, bottom))
     }
 }
 

@@ -325,9 +325,11 @@ pub fn packets(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Marku
             let along = (2.0 + share * (place as f64 + 0.5)) / start.distance(end);
             let area = Rect::around(start.lerp(end, along), width.max(1.0), height.max(1.0));
             labels.reserve(area);
+
+            // A block keeps its place and changes its label. Sliding, it would cover the next one.
             packets.push(block(
                 sources,
-                format!("packet {} {}", row.port, piece.end),
+                format!("packet {} {place}", row.port),
                 piece,
                 "held",
                 area,

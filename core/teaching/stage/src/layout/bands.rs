@@ -1,5 +1,5 @@
-//! Divides the height of the stage into bands: shop, clients, lane, bar, nodes, stream, phases
-//! and caption.
+//! Divides the height of the stage into bands: shop, clients, lane, bar, nodes, stream and
+//! phases.
 
 use super::plan::LayoutOptions;
 use super::{LayoutPlan, Metrics, NARROW, zones};
@@ -10,7 +10,7 @@ const SURVIVAL_HEIGHT: f64 = 104.0;
 const WIDTH_MAX: f64 = 1_240.0;
 /// The width of a client's card beside the shop, and the least width of both together.
 const BESIDE_SHOP: (f64, f64) = (260.0, 840.0);
-/// A lower stage has no caption and, unless it shows a level, no shop above other clients.
+/// A lower stage has no shop above other clients, unless it shows a level.
 const EXTRAS_HEIGHT_MIN: f64 = 300.0;
 /// The least height for a shop that takes the place of the only client's card, as on a phone.
 const SOLE_SHOP_HEIGHT_MIN: f64 = 260.0;
@@ -30,7 +30,6 @@ pub(super) struct Bands {
     pub gap: f64,
     pub stream: Option<Rect>,
     pub phases: Option<Rect>,
-    pub caption: Option<Rect>,
 }
 
 /// The heights of the bands below the nodes, each with its distance from the part above; 0 for one
@@ -116,11 +115,7 @@ impl Bands {
         let above = if options.has_network { inner_clients.bottom } else { head_bottom };
         let bar_height = if options.has_bar { metrics.font + 9.0 } else { 0.0 };
         let bar = band(above + space.lane() + longer, bar_height);
-        let caption_height = if is_narrow { 34.0 } else { space.eased(40.0, 48.0) };
-        let whole_height = height + footer.stream + footer.phases;
-        let caption = (options.is_level && whole_height >= EXTRAS_HEIGHT_MIN)
-            .then(|| band(whole_height - caption_height, caption_height));
-        let bottom = if caption.is_some() { height - caption_height - 4.0 } else { height - 8.0 };
+        let bottom = height - 8.0;
         let nodes = space.nodes(Rect { left, right, top: bar.bottom, bottom }, metrics);
 
         let below = |top: f64, height: f64| {
@@ -129,19 +124,7 @@ impl Bands {
         let stream = below(bottom, footer.stream);
         let phases = below(bottom + footer.stream, footer.phases);
         let gap = space.gap();
-        Bands {
-            metrics,
-            shop,
-            clients,
-            wall,
-            inner_clients,
-            bar,
-            nodes,
-            gap,
-            stream,
-            phases,
-            caption,
-        }
+        Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, stream, phases }
     }
 }
 

@@ -100,8 +100,6 @@ pub struct Layout {
     pub stream: Option<Rect>,
     /// The bar of a failover's phases, if there is room for it.
     pub phases: Option<Rect>,
-    /// The lowest place for a level's caption, which nothing else may use.
-    pub caption: Option<Rect>,
     /// The horizontal strip reserved for the client cards.
     pub clients: Rect,
     /// The frame around the nodes' container network, if it is drawn.
@@ -162,8 +160,7 @@ impl Layout {
     }
 
     fn within(bands: &Bands, plan: &LayoutPlan, size: Size) -> Layout {
-        let Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, caption, .. } =
-            *bands;
+        let Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, .. } = *bands;
         let mut layout = Layout {
             size,
             density: Density::Cards,
@@ -178,7 +175,6 @@ impl Layout {
             detail: Rect::default(),
             stream: bands.stream,
             phases: bands.phases,
-            caption,
             gutter: 0.0,
             floor: 0.0,
             is_one_band: true,

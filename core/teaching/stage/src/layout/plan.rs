@@ -2,10 +2,10 @@
 
 use hashslot_base::{Layer, Layers};
 use hashslot_lesson::format::{Block, Gesture, Lesson, Stage as LessonStage};
-use hashslot_sim::step::{AddressStep, ClientPlace, Line, Step};
+use hashslot_sim::step::{AddressStep, ClientPlace, Line, Port, Step};
 use hashslot_view::scene::{ClientCard, ClientRole, DETAILED_NODES_MAX, Scene};
 
-use super::{Columns, LABELLED_MIN, Layout, zones};
+use super::{ColumnEntry, Columns, LABELLED_MIN, Layout, zones};
 use crate::Snapshot;
 use crate::geometry::Size;
 use crate::observed::ObservedCluster;
@@ -20,7 +20,7 @@ pub struct LessonNeeds {
     pub has_outer_network: bool,
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
-    /// Whether the lesson is a level, which has no toolbar, larger cards and a caption.
+    /// Whether the lesson has tasks, whose picture has larger cards.
     pub is_level: bool,
     /// Whether the run will have customers or a workload.
     pub has_shop: bool,
@@ -55,7 +55,7 @@ impl LessonNeeds {
             has_client_rows: lab_steps(lesson).any(makes_client),
             has_outer_network: lab_steps(lesson).any(is_outer),
             has_caches: lesson.source.contains("CLIENT TRACKING"),
-            is_level: lesson.is_level(),
+            is_level: lesson.has_tasks(),
             has_shop: lab_steps(lesson)
                 .any(|step| matches!(step, Step::Shop(_) | Step::Workload { .. })),
         }
@@ -204,6 +204,17 @@ impl LayoutPlan {
     #[must_use]
     pub fn with_survival_panel(mut self, has_panel: bool) -> LayoutPlan {
         self.options.has_survival = has_panel;
+        self
+    }
+
+    /// Leaves out all nodes but `ports`. A choice that would leave none has no effect.
+    #[must_use]
+    pub fn limited_to(mut self, ports: &[Port]) -> LayoutPlan {
+        let is_kept = |entry: &ColumnEntry| ports.iter().any(|port| port.number() == entry.port);
+        if self.columns.entries().any(|entry| is_kept(&entry)) {
+            self.columns.0.iter_mut().for_each(|column| column.retain(is_kept));
+            self.columns.0.retain(|column| !column.is_empty());
+        }
         self
     }
 

@@ -20,7 +20,10 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let mut rows = Vec::new();
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
     if sources.is_plain() && owns_slots {
-        rows.extend(Detection::of(sources, node).map(|found| detection(sources, found)));
+        rows.extend(
+            Detection::of(sources.stage, sources.scene, node)
+                .map(|found| detection(sources, found)),
+        );
     }
     let is_over = sources.scene.shop.as_ref().is_some_and(|shop| shop.state == ShopState::Over);
     if sources.is_plain() && !is_over {

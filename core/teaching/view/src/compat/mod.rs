@@ -51,3 +51,10 @@ impl Milestone {
         }
     }
 }
+
+impl crate::diagram::DiagramFilter {
+    /// Returns the indices of the matching rows. Both ends of a message match, or neither.
+    pub fn rows(&self, diagram: &crate::diagram::Diagram) -> Vec<u32> {
+        self.rows_in(&hashslot_message::English, diagram)
+    }
+}

@@ -124,9 +124,30 @@ pub struct Scene {
     #[doc(hidden)]
     #[serde(skip)]
     pub stream: Option<Stream>,
+    /// The ports of the nodes that belong to no cluster. Empty in another node's view.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub strangers: Vec<u16>,
 }
 
-binary_fields!(Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream);
+binary_fields!(
+    Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream, strangers
+);
+
+impl Scene {
+    /// Removes the arrows and the marks of the nodes' last event. A command and its reply stay,
+    /// since the text that follows them explains them.
+    #[doc(hidden)]
+    pub fn come_to_rest(&mut self) {
+        let is_client = |party: &Party| matches!(party, Party::Client(_));
+        self.messages.retain(|sent| is_client(&sent.from) || is_client(&sent.to));
+
+        if let Some(moment) = self.moment.as_mut().filter(|moment| moment.is_of_cluster) {
+            moment.actors.clear();
+            moment.changes.clear();
+        }
+    }
+}
 
 /// The displayed details of one node, grouped by layer (a topic that the user can show or hide).
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -251,6 +272,7 @@ pub fn scene(
         fetched_map: slot_cache::fetched(&context, moments.journal()),
         shop: shop::of(world, stage),
         empty_machines: world.placement().vacant().map(ToString::to_string).collect(),
+        strangers: if stage.seen_by.is_none() { crate::strangers(world) } else { Vec::new() },
         lost_writes,
     }
 }

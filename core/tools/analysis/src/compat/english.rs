@@ -1,11 +1,10 @@
 //! The released functions that return English text, each around one that returns a message.
 
 use hashslot_base::SimDuration;
-use hashslot_message::{English, Message};
+use hashslot_message::Message;
 use hashslot_sim::Setup;
 use hashslot_sim::step::Step;
 
-use crate::diagram::{Diagram, DiagramFilter};
 use crate::{
     ClusterSpec, Cost, Experiment, Job, Metric, OddsReport, Outcome, Property, Search,
     SearchStrategy, Seeds, Sweep,
@@ -83,12 +82,5 @@ impl Metric {
     /// number of runs without a value.
     pub fn expected(&self, costs: &[Cost]) -> String {
         self.expected_message(costs).map(english).unwrap_or_default()
-    }
-}
-
-impl DiagramFilter {
-    /// Returns the indices of the matching rows. Both ends of a message match, or neither.
-    pub fn rows(&self, diagram: &Diagram) -> Vec<u32> {
-        self.rows_in(&English, diagram)
     }
 }

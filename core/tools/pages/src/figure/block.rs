@@ -3,16 +3,18 @@
 //!
 //! Only pages and tests parse it, so a mistake in it never keeps a lesson from opening.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use hashslot_base::{TextError, nearest};
 use hashslot_lab::reading::{Collection, FIGURE_TAG, PageId};
+use hashslot_lesson::format::sequence::{Options, error};
 use hashslot_lesson::format::{Block, Diagnostic, Lesson, Markdown, Node};
+use hashslot_lesson::run_steps as steps;
 use hashslot_sim::step::Line;
 
-use super::sequence::Options;
 use super::{Figure, Run, live};
-use crate::{Article, steps};
+use crate::Article;
 
 /// A `stage-figure` block of a lesson.
 pub(super) struct FigureBlock<'a> {
@@ -52,7 +54,25 @@ pub fn mistakes(lesson: &Lesson) -> Vec<Diagnostic> {
         let error = figure.and_then(|figure| figure.check_sequence()).err();
         found.extend(error.map(|error| lesson.diagnostic(block.line, error)));
     }
+    found.extend(mistakes_of_looks(lesson));
     found
+}
+
+/// Returns a diagnostic for each `look` block whose sequence cannot be drawn at some later block.
+fn mistakes_of_looks(lesson: &Lesson) -> Vec<Diagnostic> {
+    let mut run = Run::new(lesson);
+    let mut errors = BTreeMap::new();
+    let mut done = 0;
+    for block in 0..=lesson.blocks.len() {
+        if let Some(request) = lesson.sequence_at(block, done)
+            && let Err(error) = run.sequence(request.steps, request.options)
+        {
+            let error = TextError::new(1, "```look".len(), error.message, error.help);
+            errors.entry(request.line).or_insert(error);
+        }
+        done += lesson.blocks.get(block).map_or(0, |block| steps::of_block(block).len());
+    }
+    errors.into_iter().map(|(line, error)| lesson.diagnostic(line, error)).collect()
 }
 
 impl Figure {
@@ -173,9 +193,4 @@ fn check_moment(source: &Article, count: usize) -> Result<(), TextError> {
         )),
         _ => Ok(()),
     }
-}
-
-/// An error that points at the opening fence.
-pub(super) fn error(message: impl Into<String>, help: impl Into<String>) -> TextError {
-    TextError::new(1, "```".len() + FIGURE_TAG.len(), message.into(), help.into())
 }

@@ -3,12 +3,13 @@
 use hashslot_base::TextError;
 use hashslot_figure::{Clock, FigureError, LiveFigure, Script};
 use hashslot_lab::reading::{Collection, PageId, borrowed_figure};
+use hashslot_lesson::format::sequence::error;
 use hashslot_lesson::format::{Diagnostic, Lesson};
 use hashslot_lesson::setup_of;
 use hashslot_sim::step::Step;
 
 use super::Figure;
-use super::block::{FigureBlock, blocks, error};
+use super::block::{FigureBlock, blocks};
 use crate::{Article, Recording};
 
 /// The [`load`] above which a position takes seconds to play: that of 25 nodes for 80 s.

@@ -1,10 +1,8 @@
 //! Figures: pictures of the stage at one moment of a run, and sequences of its events.
 
 mod block;
-mod lasting;
 pub mod live;
 mod run;
-pub mod sequence;
 
 use std::ops::Range;
 
@@ -33,7 +31,7 @@ pub struct Figure {
     /// The point of the figure, at the bottom of the picture.
     pub(crate) conclusion: Option<Markdown>,
     /// `None` for a picture of the stage.
-    pub(crate) sequence: Option<Box<sequence::Options>>,
+    pub(crate) sequence: Option<Box<hashslot_lesson::format::sequence::Options>>,
 }
 
 impl Figure {

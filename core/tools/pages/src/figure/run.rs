@@ -4,18 +4,16 @@
 use std::ops::Range;
 
 use hashslot_base::{Layer, SimDuration, TextError};
+use hashslot_lab::sequence::{Excerpt, Sequence, lasting_faults};
 use hashslot_lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_lesson::StepRecord;
 use hashslot_lesson::format::Lesson;
+use hashslot_lesson::format::sequence::{Options, error};
+use hashslot_lesson::run_steps::{self as steps, RunStep};
 use hashslot_message::Locale;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{EstimatedWidths, Figure as Drawing, MeshPicture, Snapshot};
 use hashslot_view::mesh::Mesh;
-
-use super::block::error;
-use super::lasting::lasting_faults;
-use super::sequence::{Excerpt, Options, Sequence};
-use crate::steps::{self, RunStep};
 
 /// A lesson that is played forwards, as far as a page needs it.
 pub struct Run<'a> {

@@ -1,11 +1,12 @@
 //! A figure: its picture for wide and narrow screens, its caption, its steps, and its text twin.
 
+use hashslot_figure::{AuthorText, SequenceDrawing};
 use hashslot_lab::reading::Collection;
+use hashslot_lesson::format::Markdown;
 use hashslot_stage::geometry::Size;
 use maud::{Markup, PreEscaped, html};
 
 use super::prose::phrase;
-use super::sequence::Drawing;
 use super::transcript::transcript;
 use super::{ROOT, frame};
 use crate::figure::{Figure, Run};
@@ -76,7 +77,8 @@ pub fn figure(
 fn draw(site: &Site, figure: &Figure, run: &mut Run) -> Option<(Markup, Vec<String>)> {
     if let Some(options) = &figure.sequence {
         let sequence = run.sequence(figure.steps.clone(), options).ok()?;
-        let drawing = Drawing { site, sequence: &sequence };
+        let drawing =
+            SequenceDrawing { sequence: &sequence, locale: site.translation(), texts: site };
         let title = plain_text::translated(site, &figure.caption.nodes);
         return Some((drawing.picture(&title), drawing.words()));
     }
@@ -144,5 +146,15 @@ fn embedding(site: &Site, figure: &Figure, path: &str) -> Markup {
             }
             @if let Some(code) = code { p { code { (code) } } }
         }
+    }
+}
+
+impl AuthorText for Site {
+    fn html(&self, text: &Markdown) -> Markup {
+        phrase(self, text)
+    }
+
+    fn plain(&self, text: &Markdown) -> String {
+        plain_text::translated(self, &text.nodes)
     }
 }

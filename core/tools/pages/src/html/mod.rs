@@ -13,7 +13,6 @@ mod metadata;
 mod navigation;
 mod prose;
 mod questions;
-mod sequence;
 mod teachers;
 mod transcript;
 

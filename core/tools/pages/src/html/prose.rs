@@ -45,7 +45,12 @@ pub fn block(site: &Site, node: &Node) -> Markup {
         Node::Paragraph(parts) => html! { p { (paragraph(site, parts)) } },
         Node::List { start: None, items } => html! { ul { (list(items)) } },
         Node::List { start: Some(start), items } => html! { ol start=(start) { (list(items)) } },
-        Node::Quote(nodes) => html! { blockquote { (blocks(site, nodes)) } },
+        Node::Quote(nodes) => match node.as_note() {
+            Some((title, text)) => html! {
+                details.folded-note { summary { (paragraph(site, title)) } (blocks(site, text)) }
+            },
+            None => html! { blockquote { (blocks(site, nodes)) } },
+        },
         Node::Code { language, text } => {
             let is_code = !matches!(language.as_str(), "" | "text");
             html! { pre.code[is_code] tabindex="0" { code { (text.trim_end()) } } }

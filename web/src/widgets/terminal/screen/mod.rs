@@ -36,8 +36,6 @@ pub struct InputError {
 #[derive(Clone, Default, PartialEq)]
 pub struct Screen {
     pub scrollback: Scrollback,
-    /// The number of the first row since the lesson has moved on.
-    pub first_recent: usize,
     pub typed: AttrValue,
     pub sender: Sender,
     /// Pasted lines that have not run yet.
@@ -130,7 +128,6 @@ impl Reducible for Screen {
             ScreenAction::FollowPicture(_) if screen.is_sender_chosen => {}
             ScreenAction::FollowPicture(sender) => screen.sender = sender,
             ScreenAction::MoveOn => {
-                screen.first_recent = screen.scrollback.next_number();
                 screen.is_sender_chosen = false;
                 screen.mistake = None;
             }

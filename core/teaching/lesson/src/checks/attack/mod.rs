@@ -106,7 +106,7 @@ impl Attack<'_, '_> {
         }
 
         // Any line counts in a workshop, so there are no other forms to try.
-        if self.player.lesson().is_workshop() {
+        if self.player.activity() == crate::Activity::Shell {
             return self.try_listed_ways();
         }
 

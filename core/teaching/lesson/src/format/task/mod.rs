@@ -239,12 +239,23 @@ fn has_blank(arg: &Bytes) -> bool {
 }
 
 impl Lesson {
-    /// Whether the lesson has tasks.
+    /// Whether the lesson is a level: it has tasks, no block that only a lesson can have, and no
+    /// `kind: lesson`. A level's quizzes are unscored guesses, and its steps run by themselves.
     pub fn is_level(&self) -> bool {
+        let needs_lesson = |block: &Block| match block {
+            Block::Predict(_) | Block::Goal(_) => true,
+            Block::Quiz(quiz) => quiz.marks == super::Marks::Several,
+            _ => false,
+        };
+        self.has_tasks() && !self.front.is_lesson && !self.blocks.iter().any(needs_lesson)
+    }
+
+    /// Whether the lesson has a task or a challenge.
+    pub fn has_tasks(&self) -> bool {
         self.tasks().next().is_some()
     }
 
-    /// Whether the lesson is a workshop: a level whose tasks allow the whole terminal.
+    /// Whether the lesson is a workshop: its tasks allow the whole terminal.
     pub fn is_workshop(&self) -> bool {
         self.tasks().any(|task| task.terminal.is_some())
     }
@@ -271,25 +282,13 @@ impl Lesson {
     }
 }
 
-/// Reports the blocks that a level cannot have.
+/// Reports tasks that cannot be combined, and blocks that follow a challenge.
 pub(super) fn check_blocks(blocks: &[Block], diagnostics: &mut Diagnostics) {
-    if !blocks.iter().any(|block| matches!(block, Block::Task(_))) {
-        return;
-    }
     terminal::check_blocks(blocks, diagnostics);
 
     let is_tour = |block: &&Block| !matches!(block, Block::Task(task) if task.challenge.is_some());
     for block in blocks.iter().skip_while(is_tour).skip(1).filter(|block| !block.is_text()) {
-        let help = "a level has one challenge, at its end: move this block above it";
+        let help = "a file has one challenge, at its end: move this block above it";
         diagnostics.add_line(block.line(), "only prose can follow a challenge", help);
-    }
-    for block in blocks {
-        let help = match block {
-            Block::Prose(_) | Block::Lab(_) | Block::Task(_) => continue,
-            Block::Quiz(quiz) if quiz.marks == super::Marks::One => continue,
-            Block::Quiz(_) => "a guess has one right answer: write its options with `( )`",
-            _ => "besides its tasks, a level has only `lab` and `quiz` blocks",
-        };
-        diagnostics.add_line(block.line(), "this block cannot be in a level", help);
     }
 }

@@ -239,7 +239,8 @@ impl Player {
         }
         if self.measure(measure) != number {
             return Err(refusal!(
-                "your cluster has another number than {number}: look again",
+                "{number} is not the number that your cluster has now: ask it again, and read the \
+                 reply",
                 number
             ));
         }

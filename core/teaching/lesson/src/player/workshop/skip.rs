@@ -12,7 +12,7 @@ use crate::{Mode, Player, Refusal, refusal};
 impl Player {
     /// Plays the solution from here, or else from the start of the task. If it fits neither,
     /// nothing changes but [`Player::offers_rebuild`].
-    pub(super) fn skip(&mut self) -> Result<(), Refusal> {
+    pub(in crate::player) fn skip(&mut self) -> Result<(), Refusal> {
         self.task().ok_or_else(|| refusal!("there is no task to skip"))?;
         self.seek_present();
         let earlier = self.actions_in(self.block());
@@ -46,7 +46,7 @@ impl Player {
     }
 
     /// Plays the whole workshop anew, up to the end of the current task.
-    pub(super) fn rebuild(&mut self) -> Result<(), Refusal> {
+    pub(in crate::player) fn rebuild(&mut self) -> Result<(), Refusal> {
         self.task().ok_or_else(|| refusal!("there is no task to skip"))?;
 
         let mut author = Player::in_mode(self.lesson().clone(), Mode::Test);

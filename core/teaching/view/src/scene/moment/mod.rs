@@ -11,13 +11,14 @@ use hashslot_base::SimDuration;
 use hashslot_message::{Message as Text, message};
 use hashslot_node::Fact;
 use hashslot_sim::event::{Event, EventKind};
+use hashslot_sim::step::Step;
 use serde::{Deserialize, Serialize};
 
 use super::clients::card_name;
 use super::messages::Exchange;
 use super::{Context, DETAILED_NODES_MAX, Message, NodeScene, Party, Suspicion};
 use crate::story::{Stop, StopKind, Story, simultaneous};
-use crate::{Names, is_notable};
+use crate::{Names, is_fault, is_notable};
 pub(super) use arrows::causing_message;
 pub(crate) use captions::of_several as caption_of_several;
 pub use changes::{Change, Claim, Connection, Entry};
@@ -32,7 +33,7 @@ const WAIT_TOLD_AFTER: SimDuration = SimDuration::from_millis(100);
 pub struct Moment {
     /// The sentence for the learner.
     pub caption: Text,
-    /// The script line, if the caption is that of a step. A front end may word it by itself.
+    /// The script lines, if the caption is that of steps. A front end may word them by itself.
     pub step: Option<String>,
     /// The nodes or the client that act. Empty once the event lies in the past.
     pub actors: Vec<Party>,
@@ -270,14 +271,32 @@ impl Sources<'_> {
         let named = captions::named_nodes(&caption);
         let moment = Moment {
             actors: ports.chain(named).map(Party::Node).collect(),
-            step: match &self.event.kind {
-                EventKind::Step(step) => Some(step.to_string()),
-                _ => None,
-            },
+            step: self.steps(),
             caption,
             is_of_cluster: matches!(self.event.kind, EventKind::Hazard(_) | EventKind::Life(_)),
             ..Moment::default()
         };
         Told { moment, messages: Vec::new() }
+    }
+
+    /// The script line of the event, if it is a step.
+    ///
+    /// Faults take no time, so the picture shows all those of one instant. The caption must too.
+    fn steps(&self) -> Option<String> {
+        let EventKind::Step(own) = &self.event.kind else { return None };
+        let takes_no_time = |step: &Step| {
+            is_fault(step) && !matches!(step, Step::Command { .. } | Step::RedisCli(_))
+        };
+        if !takes_no_time(own) {
+            return Some(own.to_string());
+        }
+
+        let trace = self.context.history.trace;
+        let instant = trace.from(trace.at(self.event.at)).take_while(|it| it.at == self.event.at);
+        let faults = instant.filter_map(|event| match &event.kind {
+            EventKind::Step(step) if takes_no_time(step) => Some(step.to_string()),
+            _ => None,
+        });
+        Some(faults.collect::<Vec<_>>().join("; "))
     }
 }

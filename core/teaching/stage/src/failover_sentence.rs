@@ -1,0 +1,81 @@
+//! The sentence about a failover that is under way, in the words of the levels.
+
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_view::scene::{Candidacy, Scene};
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, Stage};
+
+use crate::duration;
+use crate::failure::Detection;
+
+/// The next step of a failover that is under way or stuck.
+pub fn failover_sentence(stage: &Stage, scene: &Scene) -> Option<Message> {
+    let candidates =
+        || scene.nodes.iter().filter_map(|node| Some((node.port, node.opinions.candidacy?)));
+    let asking = candidates().find_map(|(port, candidacy)| {
+        let Candidacy::Asking { votes, needed: needed @ 1.., .. } = candidacy else { return None };
+        let node = Arg::Node(port);
+        let sentence = match needed.saturating_sub(votes) {
+            0 => message!("{node} has enough votes.", node),
+            missing if votes == 0 => plural!(
+                missing,
+                "{node} asks the masters to vote. It needs {count} vote.",
+                "{node} asks the masters to vote. It needs {count} votes.",
+                node
+            ),
+            missing => plural!(
+                missing,
+                "{node} needs {count} more vote to take over.",
+                "{node} needs {count} more votes to take over.",
+                node
+            ),
+        };
+        Some(sentence)
+    });
+    let waiting = || {
+        let (port, _) =
+            candidates().find(|(_, state)| matches!(state, Candidacy::Waiting { .. }))?;
+        let node = Arg::Node(port);
+        Some(message!("{node} is about to ask for votes.", node))
+    };
+    let node = |port| stage.nodes.iter().find(|node| node.port == port);
+    let mut owners = stage.ring.iter().filter_map(|arc| node(arc.owner?));
+    let silent = || owners.find_map(|owner| silence(stage, scene, owner));
+    asking.or_else(waiting).or_else(silent)
+}
+
+fn live_voters(stage: &Stage, scene: &Scene) -> usize {
+    let owners = stage.nodes.iter().filter(|node| !node.slots.is_empty());
+    owners.filter(|node| Detection::of(stage, scene, node).is_none()).count()
+}
+
+fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message> {
+    let node = Arg::Node(master.port);
+    let can_take_over = |other: &NodeOnStage| {
+        other.role == RoleOnStage::Replica { of: Some(master.port) }
+            && other.truth != ProcessStatus::Gone
+    };
+    Some(match Detection::of(stage, scene, master)? {
+        Detection::Silent { timeout, .. } => {
+            let time = duration(timeout);
+            message!("{node} does not answer. The others give it {time}.", node, time)
+        }
+        Detection::Flagged { agree, masters, is_failed: false } if agree <= masters / 2 => plural!(
+            agree,
+            "{count} master says that {node} has failed. {needed} must agree.",
+            "{count} masters say that {node} has failed. {needed} must agree.",
+            node,
+            needed = masters / 2 + 1
+        ),
+        Detection::Flagged { agree, masters, .. }
+            if 2 * live_voters(stage, scene).max(agree) <= masters =>
+        {
+            message!("{node} has failed. Too few masters with slots are left to vote.", node)
+        }
+        Detection::Flagged { .. } if stage.nodes.iter().any(can_take_over) => {
+            message!("Most masters say that {node} has failed.", node)
+        }
+        Detection::Flagged { .. } => {
+            message!("{node} has failed, and no replica can take over.", node)
+        }
+    })
+}

@@ -1,0 +1,67 @@
+// A reader who never scrolls by hand. It notes the paragraphs of a unit that have been in view, and
+// reports those that the page has scrolled past or covered before. Needs clock.js.
+/* global pageClock */
+window.reader ??= (() => {
+  const PARAGRAPHS = "main.unit :is(h2, h3, p, li, legend, .lesson-block > pre, .step.done)";
+  // The picture has its own checks, and a finished line repeats a card that was read.
+  const OTHER = ".in-text *, .finished *, .buttons, .choices, .go-on, .next-action, .aside, .step *";
+  // The distance from an edge of a paragraph to the middle of its line there.
+  const HALF_LINE_PX = 8;
+  const PRESSES_MAX = 40;
+
+  const one = (selector) => document.querySelector(selector);
+  const box = (element) => element.getBoundingClientRect();
+  const seen = new Set();
+  const faults = new Set();
+
+  function paragraphs() {
+    return [...document.querySelectorAll(PARAGRAPHS)].filter(
+      (it) => !it.matches(OTHER) && it.checkVisibility() && box(it).height > 2 * HALF_LINE_PX,
+    );
+  }
+
+  // The part of the column that nothing lies on, for this paragraph.
+  function clearing(paragraph) {
+    const { top, bottom } = box(one("main.unit"));
+    const picture = one(".in-text.pinned");
+    const isBelowPicture = picture?.compareDocumentPosition(paragraph) & Node.DOCUMENT_POSITION_FOLLOWING;
+    const bar = one("main.unit .next-action");
+    return {
+      top: isBelowPicture ? Math.max(top, box(picture).bottom) : top,
+      bottom: bar?.checkVisibility() ? Math.min(bottom, box(bar).top) : bottom,
+    };
+  }
+
+  /** Notes what is in view now. */
+  function look() {
+    for (const paragraph of paragraphs()) {
+      const block = paragraph.closest("[data-block]")?.dataset.block;
+      // A paragraph of a card can change its numbers, and its end.
+      const text = paragraph.textContent.replace(/\d+/g, "").trim().slice(0, 30);
+      const [area, clear] = [box(paragraph), clearing(paragraph)];
+      const lines = { first: area.top + HALF_LINE_PX, last: area.bottom - HALF_LINE_PX };
+      for (const [line, y] of Object.entries(lines)) {
+        const name = `the ${line} line of "${text}" in block ${block}`;
+        if (y >= clear.top && y <= clear.bottom) seen.add(name);
+        if (y < clear.top && !seen.has(name)) faults.add(`${name} was scrolled past`);
+      }
+    }
+  }
+
+  return {
+    look,
+    faults: () => [...faults],
+    /** Presses "Read on" as often as it appears, and calls `check` at each view. */
+    async readOn(check = () => {}) {
+      await pageClock.settleLayout();
+      for (let count = 0; count < PRESSES_MAX; count += 1) {
+        look();
+        check();
+        if (!one("#read-on")?.checkVisibility()) return;
+        one("#read-on").click();
+        await pageClock.settleLayout();
+      }
+      faults.add('"Read on" never ends');
+    },
+  };
+})();

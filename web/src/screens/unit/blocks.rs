@@ -1,0 +1,196 @@
+//! The blocks of a unit up to the open one. What was explained stays, to scroll back to.
+
+use std::rc::Rc;
+
+use hashslot_lesson::format::{Block, Goal};
+use yew::prelude::*;
+
+use super::challenge::ChallengeBlock;
+use super::guess::Guess;
+use super::look::LookBlock;
+use super::task::TaskCard;
+use super::{ColumnProps, Unit, finished};
+use crate::lab::client::use_lab_client;
+use crate::lab::reveal::{Revealed, must_return};
+use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest, ViewState};
+use crate::screens::class::{Mode, Question, use_mode};
+use crate::screens::incident::IncidentCard;
+use crate::widgets::console::transcript::transcript;
+use crate::widgets::exercise::goal::{Attempt, GoalBlock};
+use crate::widgets::exercise::prediction::Prediction;
+use crate::widgets::exercise::quiz::QuizBlock;
+use crate::widgets::prose::Prose;
+
+/// Renders the blocks, with the picture among them if it stands in the text.
+pub fn view(props: &ColumnProps, is_printing: bool) -> Html {
+    let ColumnProps { unit, shown, revealed, .. } = props;
+    let blocks = &unit.lesson.blocks;
+    let indices = shown_blocks(&unit.lesson, shown, &revealed.state, is_printing);
+
+    let block = |&index: &usize| {
+        // Only these follow every frame. The others are rendered again when the lesson moves on.
+        let is_live = match &blocks[index] {
+            Block::Task(task) => index == revealed.state.block || task.challenge.is_some(),
+            Block::Goal(_) => index == revealed.state.block,
+            Block::Incident(_) => true,
+            _ => false,
+        };
+        html! {
+            <BlockView key={index} unit={unit.clone()} {index} revealed={revealed.clone()}
+                shown={is_live.then(|| shown.clone())} picked={props.picked} />
+        }
+    };
+    let mut rows: Vec<Html> = indices.iter().map(block).collect();
+
+    // The picture stands above the open exercise, where it stays in view. Without one, it stands
+    // above the text that explains it.
+    if let Some(picture) = props.picture.clone() {
+        let last = indices.iter().rposition(|&index| !blocks[index].is_text()).unwrap_or(0);
+        let is_at_end = last + 1 == indices.len();
+        let is_read = shown.incident.as_ref().is_some_and(|incident| !incident.is_open());
+        let class = classes!("in-text", (is_at_end && !is_read).then_some("pinned"));
+        let place = if is_at_end { last } else { (last + 1).min(rows.len()) };
+        rows.insert(place, html! { <div key="picture" {class}>{ picture }</div> });
+    }
+    rows.into_iter().collect()
+}
+
+/// The indices of the blocks to show.
+fn shown_blocks(
+    lesson: &Lesson,
+    shown: &ViewState,
+    state: &LessonState,
+    is_printing: bool,
+) -> Vec<usize> {
+    let is_visible = |index: &usize| match &lesson.blocks[*index] {
+        Block::Lab(lab) => !lab.is_setup(),
+        Block::Look(look) => !look.sights.is_empty(),
+        Block::Prose(prose) => !prose.text.nodes.is_empty(),
+        _ => true,
+    };
+
+    // A challenge shows the text below it by itself.
+    let challenge = lesson.challenge().map(|(block, ..)| block);
+    let open = match is_printing || shown.incident.is_some() {
+        true => usize::MAX,
+        false => state.block.saturating_sub(must_return(state).into()),
+    };
+    let count = open.min(challenge.unwrap_or(usize::MAX)).saturating_add(1);
+    let mut indices = Vec::from_iter((0..count.min(lesson.blocks.len())).filter(is_visible));
+
+    // Whoever has skipped a level's tour gets only its last words, which the challenge builds on.
+    let is_exercise =
+        |&index: &usize| matches!(lesson.blocks[index], Block::Task(_) | Block::Quiz(_));
+    if let Some(challenge) = challenge.filter(|&block| open >= block && !is_printing) {
+        let tour = || (0..challenge).filter(is_exercise);
+        let skipped = tour().find(|index| !state.verdicts.contains_key(index));
+        if let Some((first, last)) = skipped.zip(tour().next_back()) {
+            indices.retain(|index| !(first..=last).contains(index));
+        }
+    }
+    indices
+}
+
+#[derive(Properties, PartialEq)]
+struct Props {
+    unit: Unit,
+    index: usize,
+    revealed: Revealed,
+    /// The displayed state, for a block that follows it.
+    shown: Option<Rc<ViewState>>,
+    picked: Option<usize>,
+}
+
+#[component]
+fn BlockView(props: &Props) -> Html {
+    let Props { unit, index, revealed, .. } = props;
+    let (lesson, index, state) = (&unit.lesson, *index, &revealed.state);
+    let (client, mode) = (use_lab_client(), use_mode());
+    let on_do = Callback::from(move |ask| match ask {
+        RequestKind::Choose { .. } => client.act_in_lesson(ask),
+        _ => client.act(ask),
+    });
+
+    let is_here = state.pause == Pause::Waiting && index == state.block;
+    let is_current = is_here && !revealed.is_held;
+    let verdict = state.verdicts.get(&index).cloned();
+    let picked = props.picked.filter(|_| is_current);
+    let is_vote =
+        mode == Some(Mode::Teaching) || mode == Some(Mode::Following) && verdict.is_none();
+
+    let block = &lesson.blocks[index];
+    let content = match (block, props.shown.clone()) {
+        (Block::Prose(prose), _) => html! { <Prose text={prose.text.clone()} /> },
+        (Block::Look(look), _) => html! { <LookBlock look={look.clone()} /> },
+        (Block::Lab(lab), _) => transcript(lab, &state.done, is_here && revealed.is_held),
+
+        (Block::Quiz(_), _) if lesson.is_level() => html! {
+            <Guess lesson={lesson.clone()} {index} open={state.block} {verdict} />
+        },
+        (Block::Predict(_) | Block::Quiz(_), _) if is_vote => html! {
+            <Question {index} block={block.clone()} {verdict} {is_current} {picked} {on_do} />
+        },
+        (Block::Predict(predict), _) => html! {
+            <Prediction {index} predict={predict.clone()} {verdict} {is_current} {picked}
+                has_node_options={is_current && has_node_options(state)} {on_do} />
+        },
+        (Block::Quiz(quiz), _) => html! {
+            <QuizBlock {index} quiz={quiz.clone()} {verdict} {is_current} {on_do} />
+        },
+
+        (Block::Goal(goal), shown) => {
+            let shown = shown.filter(|_| is_current);
+            goal_view(goal, verdict, shown.map(|shown| attempt(revealed, &shown)), on_do)
+        }
+        (Block::Task(task), Some(shown)) if task.challenge.is_some() => html! {
+            <ChallengeBlock unit={unit.clone()} {shown} />
+        },
+        (Block::Task(_), Some(shown)) => html! {
+            <TaskCard lesson={lesson.clone()} {index} {shown} />
+        },
+        (Block::Task(task), None) => finished::line(&task.text, verdict.as_ref()),
+
+        (Block::Incident(_), shown) => html! {
+            if let Some(incident) = shown.and_then(|shown| shown.incident.clone()) {
+                <IncidentCard {incident} place={unit.place.clone()}
+                    built_in={unit.built_in.clone()} />
+            }
+        },
+    };
+
+    let class = classes!("lesson-block", (index == state.block).then_some("current"));
+    html! { <div {class} data-block={index.to_string()}>{ content }</div> }
+}
+
+/// Renders a goal. One that the learner has reached and left is a line, like a finished task.
+fn goal_view(
+    goal: &Goal,
+    verdict: Option<RunnerRequest>,
+    attempt: Option<Attempt>,
+    on_do: Callback<RequestKind>,
+) -> Html {
+    match attempt.is_none() && verdict.as_ref().is_some_and(finished::is_success) {
+        true => finished::line(&goal.task, verdict.as_ref()),
+        false => html! { <GoalBlock goal={goal.clone()} {attempt} {verdict} {on_do} /> },
+    }
+}
+
+fn attempt(revealed: &Revealed, shown: &ViewState) -> Attempt {
+    let state = &revealed.state;
+    Attempt {
+        spent: state.spent,
+        checks: state.checks.clone(),
+        has_begun: revealed.is_on_branch,
+        is_out_of_steps: state.is_out_of_steps,
+        is_dead_end: shown.is_dead_end,
+        note: state.note,
+        near_miss: state.near_miss,
+        is_playing: revealed.is_trying,
+    }
+}
+
+/// Whether clicks on nodes choose between the options of the open prediction.
+fn has_node_options(state: &LessonState) -> bool {
+    state.redirect_targets.iter().flatten().filter_map(|&node| state.option_naming(node)).count()
+        > 1
+}

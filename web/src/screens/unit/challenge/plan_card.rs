@@ -1,0 +1,185 @@
+//! The card of a challenge: its goal, its three stars, and the learner's choices.
+
+use hashslot_base::quote_arg;
+use hashslot_lab::level::LevelRequest;
+use hashslot_lesson::format::{Decision, Measure};
+use hashslot_lesson::level::{ChallengeRequest, StarState};
+use yew::prelude::*;
+
+use super::{ChallengeView, plan};
+use crate::browser::locale::{gap, markup, t, tn};
+use crate::screens::unit::controls::{Controls, menu_label};
+use crate::widgets::prose::{inline_md, prose};
+use crate::widgets::stars;
+
+impl ChallengeView<'_> {
+    /// Whether the learner plans before the shop opens, and does not operate an open one.
+    pub fn is_prepared(&self) -> bool {
+        self.challenge.pace.is_none()
+    }
+
+    /// Renders the challenge before its result.
+    pub fn in_play(&self) -> Html {
+        let ChallengeView { shown, level, task, challenge, state, buttons, .. } = *self;
+        let is_open = !level.is_day;
+        let has_moves = !state.plan.is_empty();
+        let finish = |id, label| buttons.challenge(id, label, ChallengeRequest::Finish);
+        let goals = state.stars.iter().enumerate().map(|(at, star)| self.live_goal(at, star));
+        let choices = challenge.choices.iter().enumerate().map(|(at, one)| self.choice(at, one));
+        html! {
+            <>
+                <section key="challenge" id="challenge" tabindex="-1" class="card open"
+                    aria-label={t!("The challenge")}>
+                    <span class="kind">{ t!("The challenge") }</span>
+                    <div class="brief">{ prose(&task.text) }</div>
+                    <ul class="goals">{ for goals }</ul>
+                </section>
+                { self.next_question() }
+                { self.moves_on_servers() }
+                <Controls task={task.clone()} shown={shown.clone()} />
+                { for choices }
+                <p class="buttons level-buttons">
+                    if self.is_prepared() {
+                        { finish("open-shop", t!("Open the shop")).enabled(is_open).primary() }
+                    }
+                    { buttons.undo(state.can_undo && is_open) }
+                    { buttons.hint(task) }
+                    if !self.is_prepared() {
+                        { finish("finish", t!("I am done")).enabled(is_open && has_moves).html() }
+                    }
+                    if let Some(text) = self.moves_left() { <b class="moves-left">{ text }</b> }
+                </p>
+                { buttons.advice(task, level.note) }
+                { plan::list(t!("Your moves"), &state.plan) }
+                if !self.is_prepared() && is_open {
+                    { plan::list(t!("Your last try"), &state.previous) }
+                }
+                if is_open {
+                    <p class="aside">
+                        { self.skip() }
+                        if has_moves {
+                            { buttons.challenge("restart", t!("Undo all moves"),
+                                ChallengeRequest::Restart).html() }
+                        }
+                    </p>
+                }
+            </>
+        }
+    }
+
+    pub fn skip(&self) -> Html {
+        let label = t!("Skip the challenge");
+        self.buttons.challenge("skip-challenge", label, ChallengeRequest::Skip).html()
+    }
+
+    /// Renders the row of star `at`.
+    pub fn goal(&self, at: usize, look: Look, value: Option<String>) -> Html {
+        let (class, status) = match look {
+            Look::Open => ("open", None),
+            Look::Earned => ("earned", Some(t!("Done:"))),
+            Look::Missed => ("missed", Some(t!("Missed:"))),
+        };
+        html! {
+            <li {class}>
+                <i aria-hidden="true">{ stars::sign(look == Look::Earned) }</i>
+                <span class="goal-text">
+                    <span class="unseen">{ status }{ " " }</span>
+                    { self.challenge.stars.get(at).map(|star| inline_md(&star.text)) }
+                </span>
+                <span class="value">{ value }</span>
+            </li>
+        }
+    }
+
+    fn live_goal(&self, at: usize, star: &StarState) -> Html {
+        let value = self.count(at, star).filter(|_| star.value != Some(0));
+        self.goal(at, if star.is_broken { Look::Missed } else { Look::Open }, value)
+    }
+
+    fn choice(&self, choice: usize, decision: &Decision) -> Html {
+        let options = decision.options.iter().enumerate().map(|(option, written)| {
+            let request = LevelRequest::Challenge(ChallengeRequest::Choose { choice, option });
+            html! {
+                <label>
+                    <input type="radio" name={decision.name.clone()} value={option.to_string()}
+                        checked={self.state.chosen.get(choice) == Some(&option)}
+                        onchange={self.buttons.sender::<Event>(request)} />
+                    <span>{ inline_md(&written.label) }</span>
+                </label>
+            }
+        });
+        html! {
+            <fieldset class="decision" disabled={self.level.is_day}>
+                <legend>{ inline_md(&decision.question) }</legend>
+                { for options }
+            </fieldset>
+        }
+    }
+
+    /// Renders the command that the learner must get answered next, if servers can be asked.
+    fn next_question(&self) -> Option<Html> {
+        let all = &self.level.met;
+        let words: Vec<String> =
+            self.task.question(all)?.iter().map(|arg| quote_arg(arg)).collect();
+        let command = html! { <code>{ words.join(" ") }</code> };
+        let met = all.iter().filter(|is_met| **is_met).count();
+        Some(html! {
+            <p class="next-question" role="status">
+                <strong>{ markup!("Now: {command}", command = command) }</strong>{ gap() }
+                <span class="dim">{ t!("{met} of {total} done", met, total = all.len()) }</span>
+            </p>
+        })
+    }
+
+    /// Renders the moves that are in the servers' menus, which no button in the column shows.
+    fn moves_on_servers(&self) -> Html {
+        let labels = self.task.tools.iter().filter_map(|tool| menu_label(tool.gesture));
+        let labels: Vec<String> = labels.collect();
+        let moves = html! { <b>{ labels.join(" \u{b7} ") }</b> };
+        html! {
+            if !labels.is_empty() {
+                <p class="how">{ markup!("Click a server for: {moves}", moves = moves) }</p>
+            }
+        }
+    }
+
+    /// The warning that the challenge's limit of moves is near.
+    fn moves_left(&self) -> Option<String> {
+        match self.challenge.limit.saturating_sub(self.state.moves) {
+            _ if self.level.is_day => None,
+            0 => Some(t!("You have no move left. Undo one, or open the shop.")),
+            left @ 1..=2 => {
+                Some(tn!(left, "You have {count} move left.", "You have {count} moves left."))
+            }
+            _ => None,
+        }
+    }
+
+    /// The number by which star `at` is judged. It has a unit if the star has several conditions.
+    pub fn count(&self, at: usize, star: &StarState) -> Option<String> {
+        let count = star.value.filter(|&count| count > 0 || !star.is_met)?;
+        Some(match star.measure? {
+            Measure::MostMemory | Measure::MostRequests => format!("{count} %"),
+            Measure::Stopped(_) | Measure::StoppedMasters | Measure::RestartsOf(_) => return None,
+            Measure::MastersWithoutKeys => return None,
+            Measure::TurnedAway => t!("{count} turned away", count),
+            Measure::Servers => tn!(count, "{count} server", "{count} servers"),
+            _ if self.challenge.stars.get(at)?.wanted.len() == 1 => count.to_string(),
+            Measure::Sold => t!("{count} sold", count),
+            Measure::Lost => t!("{count} lost", count),
+            Measure::Unconfirmed => t!("{count} unconfirmed", count),
+            Measure::Moves => tn!(count, "{count} move", "{count} moves"),
+            Measure::SlotsOn(_) => tn!(count, "{count} slot", "{count} slots"),
+            Measure::KeysOn(_) | Measure::MovedKeys => tn!(count, "{count} key", "{count} keys"),
+            _ => return None,
+        })
+    }
+}
+
+/// The state of a star in its row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Look {
+    Open,
+    Earned,
+    Missed,
+}

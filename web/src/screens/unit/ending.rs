@@ -1,0 +1,134 @@
+//! The end of a unit: what the learner has done, and the way on.
+
+use hashslot_lab::BuiltinLesson;
+use hashslot_lesson::format::Block;
+use yew::prelude::*;
+
+use super::Unit;
+use super::finished::is_success;
+use crate::browser::locale::{self, course_page, lesson_hreflang, plain, t, tn};
+use crate::lab::ViewState;
+use crate::lab::client::{LabClient, use_lab_client};
+use crate::lab::course::{self, Entry, Part};
+use crate::lab::model::{Action, Sheet};
+use crate::lab::navigation::start_again;
+use crate::widgets::arrival::start_again_button;
+
+/// Renders the last card of a unit that does not end with a challenge.
+pub fn card(unit: &Unit, shown: &ViewState, client: &LabClient) -> Html {
+    let lesson = &unit.lesson;
+    let is_exercise = |block: &Block| matches!(block, Block::Goal(_) | Block::Task(_));
+    // A guess earns no point.
+    let is_question =
+        |block: &Block| matches!(block, Block::Predict(_) | Block::Quiz(_)) && !lesson.is_level();
+    let tally = |counts: &dyn Fn(&Block) -> bool| {
+        let verdicts = shown.lesson.verdicts.iter();
+        let won = verdicts.filter(|(at, it)| counts(&lesson.blocks[**at]) && is_success(it));
+        (won.count(), lesson.blocks.iter().filter(|block| counts(block)).count())
+    };
+    let ((done, tasks), (right, questions)) = (tally(&is_exercise), tally(&is_question));
+
+    let sentences = [
+        (tasks > 0).then(|| {
+            tn!(tasks, "You did {done} of {count} task.", "You did {done} of {count} tasks.", done)
+        }),
+        (questions > 0).then(|| {
+            tn!(
+                questions,
+                "You got {right} of {count} question right.",
+                "You got {right} of {count} questions right.",
+                right
+            )
+        }),
+    ];
+    let is_perfect = tasks + questions > 0 && done + right == tasks + questions;
+    let heading = if is_perfect { t!("Everything right!") } else { t!("That was the last step.") };
+
+    html! {
+        <section class={classes!("ending", "card", is_perfect.then_some("perfect"))} id="the-end"
+            aria-label={t!("Result")}>
+            <h3>{ heading }</h3>
+            <p>{ locale::sentences(sentences.into_iter().flatten()) }</p>
+            if lesson.is_workshop() { { hand_in(client) } }
+            <p class="buttons">{ next(unit, true) }</p>
+            if let Some(next) = following(unit) { <p class="dim about">{ plain(&next.about) }</p> }
+            <p>{ again(unit, client) }</p>
+        </section>
+    }
+}
+
+fn hand_in(client: &LabClient) -> Html {
+    let client = client.clone();
+    let onclick = move |_: MouseEvent| client.dispatch(Action::OpenSheet(Some(Sheet::Share)));
+    html! {
+        <>
+            <p>{ t!("To hand this in, send your teacher the link. The same dialog has the \
+                     command that repeats your steps on real servers.") }</p>
+            <p>
+                <button id="share-workshop" type="button" {onclick}>
+                    { t!("Hand in, or replay") }
+                </button>
+            </p>
+        </>
+    }
+}
+
+/// Renders the button that starts the unit again.
+fn again(unit: &Unit, client: &LabClient) -> Html {
+    // Every built-in level has a challenge today, so stored progress has opened an earlier release.
+    let built_in = unit.place.as_deref().and_then(BuiltinLesson::find);
+    if !built_in.is_some_and(BuiltinLesson::is_level) {
+        return start_again_button(&unit.arrival, client);
+    }
+
+    let (client, arrival) = (client.clone(), unit.arrival.clone());
+    let onclick = move |_: MouseEvent| start_again(&arrival, &client);
+    html! {
+        <button id="new-challenge" type="button" data-once="" {onclick}>
+            { t!("Play the new challenge") }
+        </button>
+    }
+}
+
+fn following(unit: &Unit) -> Option<&Entry> {
+    course::next(&unit.course, unit.place.as_deref().unwrap_or_default(), &unit.lesson.front.title)
+}
+
+/// Renders the way on: to the next unit or, after the last level, to the last screen.
+pub fn next(unit: &Unit, is_primary: bool) -> Html {
+    let next = following(unit);
+    let words = match next.map(|next| (next.part, plain(&next.title))) {
+        Some((Part::Incident, _)) if unit.lesson.is_level() => {
+            return html! { <ToFinale {is_primary} /> };
+        }
+        Some((Part::Level, _)) if unit.lesson.is_level() => t!("Next level \u{2192}"),
+        Some((_, title)) => t!("Next: {title} \u{2192}", title),
+        None => t!("Back to the course"),
+    };
+
+    let href = next.map_or_else(course_page, |next| next.route.href());
+    let hreflang = next.and_then(|next| lesson_hreflang(&next.key));
+    let primary = is_primary.then_some("primary");
+    html! {
+        <a id={primary} class={classes!(primary, "next")} data-once="" {href} {hreflang}>
+            { words }
+        </a>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ToFinaleProps {
+    is_primary: bool,
+}
+
+#[component]
+fn ToFinale(props: &ToFinaleProps) -> Html {
+    let client = use_lab_client();
+    let onclick = move |_: MouseEvent| client.dispatch(Action::OpenSheet(Some(Sheet::Finale)));
+    let primary = props.is_primary.then_some("primary");
+    html! {
+        <button id={primary} class={classes!(primary, "next")} type="button" data-once="" {onclick}>
+            { t!("Continue \u{2192}") }
+        </button>
+    }
+}

@@ -1,0 +1,232 @@
+//! The screen of a unit: a lesson, a level, a workshop or an incident.
+//!
+//! Its column has the blocks up to the open one, each as text or as a card. The picture, the
+//! caption and the terminal are widgets that it shares with the other screens.
+//!
+//! There is at most one primary control, marked `#primary`. When it changes it gets the focus, so
+//! that a lesson can be played through by pressing Enter.
+
+mod blocks;
+mod buttons;
+mod challenge;
+mod controls;
+mod ending;
+mod finale;
+mod finished;
+mod focus;
+mod guess;
+mod look;
+mod next_action;
+mod scroll;
+mod task;
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use hashslot_lesson::format::Block;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::browser::locale::{lesson_hreflang, plain, t};
+use crate::browser::media::use_is_printing;
+use crate::lab::client::{LabClient, use_lab_client};
+use crate::lab::course::{self, Entry};
+use crate::lab::model::{Arrival, UiError};
+use crate::lab::progress::is_begun;
+use crate::lab::reveal::Revealed;
+use crate::lab::{Lesson, LessonInfo, Pause, RequestKind, RunnerRequest, ViewState};
+use crate::screens::class::{self, Mode, use_mode};
+use crate::widgets::arrival::arrival;
+use crate::widgets::language::{self, EnglishNote};
+use crate::widgets::read_on::ReadOn;
+use challenge::Phase;
+pub use finale::Finale;
+use focus::{use_focus_on_primary, use_single_clicks};
+pub use look::use_highlights;
+use next_action::{Next, NextAction, use_result_kept};
+use scroll::{use_reading_position, use_scroll_to_notice};
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub lesson: Option<Arc<Lesson>>,
+    pub shown: Option<Rc<ViewState>>,
+    /// The lesson state as far as playback has revealed it.
+    pub revealed: Option<Revealed>,
+    /// The storage key of the unit's progress.
+    pub place: Option<AttrValue>,
+    pub course: Rc<Vec<Entry>>,
+    pub built_in: Rc<Vec<LessonInfo>>,
+    pub arrival: Arrival,
+    /// Whether the learner has acted since the unit opened.
+    pub has_acted: bool,
+    /// The option of the open prediction that was chosen on the stage.
+    pub picked: Option<usize>,
+    pub trouble: Option<UiError>,
+    /// The first paragraphs of the unit, shown until the worker has opened it.
+    pub intro: Option<Element>,
+    /// The picture with its caption, if it stands in the text, as on a phone.
+    pub picture: Option<Html>,
+    pub is_terminal_open: bool,
+}
+
+/// The open unit, and its place in the course.
+#[derive(Clone, PartialEq)]
+struct Unit {
+    lesson: Arc<Lesson>,
+    place: Option<AttrValue>,
+    course: Rc<Vec<Entry>>,
+    built_in: Rc<Vec<LessonInfo>>,
+    arrival: Arrival,
+}
+
+#[component]
+pub fn UnitColumn(props: &Props) -> Html {
+    let (Some(lesson), Some(shown), Some(revealed)) =
+        (&props.lesson, &props.shown, &props.revealed)
+    else {
+        return html! {
+            <main class="lesson" aria-label={t!("Lesson")} tabindex="-1">
+                if let Some(error) = &props.trouble {
+                    { open_error(error, &props.course) }
+                } else {
+                    { for props.intro.clone().map(|intro| Html::VRef(intro.into())) }
+                    <p class="dim" role="status">{ t!("Opening the lesson ...") }</p>
+                }
+            </main>
+        };
+    };
+
+    let unit = Unit {
+        lesson: lesson.clone(),
+        place: props.place.clone(),
+        course: props.course.clone(),
+        built_in: props.built_in.clone(),
+        arrival: props.arrival.clone(),
+    };
+    html! {
+        <Column key={props.place.as_deref().unwrap_or_default()} {unit} shown={shown.clone()}
+            revealed={revealed.clone()} has_acted={props.has_acted} picked={props.picked}
+            trouble={props.trouble.clone()} picture={props.picture.clone()}
+            is_terminal_open={props.is_terminal_open} />
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ColumnProps {
+    unit: Unit,
+    shown: Rc<ViewState>,
+    revealed: Revealed,
+    has_acted: bool,
+    picked: Option<usize>,
+    trouble: Option<UiError>,
+    picture: Option<Html>,
+    is_terminal_open: bool,
+}
+
+#[component]
+fn Column(props: &ColumnProps) -> Html {
+    let ColumnProps { unit, shown, revealed, .. } = props;
+    let (lesson, state) = (&unit.lesson, &revealed.state);
+    let client = use_lab_client();
+    let is_printing = use_is_printing();
+    let (column, content) = (use_node_ref(), use_node_ref());
+
+    // A class plays a level or an incident at each student's own pace.
+    let mode = use_mode();
+    let is_led = !lesson.is_level() && shown.incident.is_none();
+    let is_following = is_led && mode == Some(Mode::Following);
+
+    let next = Next::of(lesson, revealed, &unit.arrival);
+    let phase = Phase::of(lesson, shown);
+    let has_begun = is_begun(Some(lesson), shown);
+    let is_away = state.pause == Pause::Away && !state.shows_result && shown.incident.is_none();
+
+    use_highlights(Some(lesson.clone()), Some(state.block), &client);
+    use_result_kept(revealed, props.has_acted && matches!(mode, None | Some(Mode::OwnPace)));
+    use_single_clicks();
+    use_focus_on_primary((state.block, next.clone(), phase), shown, has_begun);
+    use_reading_position(props, (next.clone(), phase), has_begun, is_following);
+    use_scroll_to_notice(is_away, props.trouble.clone());
+
+    let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
+    let is_over = state.ask == RunnerRequest::Done && !revealed.is_held;
+    let has_ending = is_over && lesson.challenge().is_none() && shown.incident.is_none();
+
+    let level = shown.level.as_ref();
+    let class = classes!(
+        "lesson",
+        "unit",
+        level.map(|_| "level"),
+        shown.incident.as_ref().map(|_| "incident"),
+        lesson.tasks().any(|task| task.needs_typing()).then_some("with-commands"),
+        is_following.then_some("following"),
+    );
+    html! {
+        <main {class} aria-label={t!("Lesson")} tabindex="-1" ref={column.clone()}
+            data-open={state.block.to_string()} data-phase={phase.map(Phase::name)}
+            data-actions={level.map(|level| level.actions.to_string())}
+            data-elapsed={shown.elapsed.micros().to_string()}
+            data-playing={(!shown.is_caught_up).to_string()}>
+            if let Some(UiError::InvalidLesson(texts)) = &props.trouble {
+                <div class="mistakes" role="alert">{ lesson_errors(texts) }</div>
+            }
+            { arrival(&unit.arrival, unit.place.as_deref(), has_begun, &client) }
+            <EnglishNote />
+            <div ref={content.clone()} onchange={|_| scroll::show_check_button()}>
+                <div class="blocks" lang={lesson.front.lang.clone()}>
+                    { blocks::view(props, is_printing) }
+                </div>
+                if let Some(next) = next.clone() { <NextAction {next} /> }
+                if has_ending { { ending::card(unit, shown, &client) } }
+            </div>
+            if is_away { { branch_notice(&client) } }
+            { for mode.filter(|_| is_led || is_over).map(|mode| class::foot(mode, revealed)) }
+            { language::origin_note() }
+            if !revealed.is_held && !matches!(lesson.blocks.last(), Some(Block::Incident(_))) {
+                <ReadOn {column} {content} revision={state.block} />
+            }
+        </main>
+    }
+}
+
+/// Renders the notice shown below the blocks while the learner is on another branch.
+fn branch_notice(client: &LabClient) -> Html {
+    let client = client.clone();
+    let on_click = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
+    html! {
+        <p class="away">
+            { t!("You are trying something of your own. The lesson waits where you left it.") }
+            <button class="primary" type="button" onclick={on_click}>
+                { t!("Back to the lesson") }
+            </button>
+        </p>
+    }
+}
+
+/// Renders the error that kept a lesson from opening, and links to the available lessons.
+fn open_error(error: &UiError, course: &[Entry]) -> Html {
+    let message = match error {
+        UiError::Crashed => html! { <p>{ t!("No lesson can be played now.") }</p> },
+        UiError::Rejected(hint) => html! { <p class="trouble">{ hint }</p> },
+        UiError::InvalidLesson(texts) => lesson_errors(texts),
+    };
+    let link = |entry: &Entry| {
+        let hreflang = lesson_hreflang(&entry.key);
+        html! {
+            <p><a class="next" href={entry.route.href()} {hreflang}>
+                { t!("Lesson: {title}", title = plain(&entry.title)) }
+            </a></p>
+        }
+    };
+    let lessons = course::part(course, course::Part::Lesson);
+    html! { <div role="alert">{ message }{ for lessons.map(link) }</div> }
+}
+
+fn lesson_errors(texts: &[AttrValue]) -> Html {
+    html! {
+        <>
+            <p class="trouble">{ t!("This lesson has mistakes, and cannot be played:") }</p>
+            { for texts.iter().map(|text| html! { <pre tabindex="0">{ text }</pre> }) }
+        </>
+    }
+}

@@ -1,0 +1,154 @@
+//! The scroll position of a unit's column.
+//!
+//! The column scrolls towards the next action, but never past text that the learner has not had a
+//! chance to read. Text counts as read once it has been in view while the learner did something.
+//! Merely appearing is not enough, because a lesson can add several blocks in a row.
+
+use gloo::events::{EventListener, EventListenerOptions};
+use gloo::utils::{document, window};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, ScrollBehavior, ScrollLogicalPosition, ScrollToOptions};
+use yew::prelude::*;
+
+use super::ColumnProps;
+use super::challenge::Phase;
+use super::next_action::Next;
+use crate::browser::dom::{element, is_in_editor, scroll_to};
+use crate::lab::model::UiError;
+use crate::widgets::read_on::pinned_height;
+
+/// The parts of the column that are read one after the other.
+const UNREAD: &str = ":is(.lesson-block > :not(.transcript, .challenge), .step.done, .verdict > *, \
+    .challenge > section, .closing > *, .ending):not([data-read])";
+/// The space that stays above the first unread part, and below the next action, in pixels.
+const MARGIN_PX: f64 = 14.0;
+/// The height of a challenge's buttons, which stay at the foot of the column.
+const BUTTONS_PX: f64 = 60.0;
+
+/// Hook: scrolls when the unit moves on, when output or feedback appears, and when the terminal
+/// takes room.
+#[hook]
+pub fn use_reading_position(
+    props: &ColumnProps,
+    step: (Option<Next>, Option<Phase>),
+    has_begun: bool,
+    is_following: bool,
+) {
+    use_effect_with((), |()| {
+        let listen = |name| {
+            let options = EventListenerOptions::run_in_capture_phase();
+            EventListener::new_with_options(&window(), name, options, |_| mark_read_in_view())
+        };
+        let listeners = ["pointerdown", "pointerup", "click", "keydown", "wheel"].map(listen);
+        move || drop(listeners)
+    });
+
+    use_effect_with((), move |()| {
+        if has_begun {
+            mark_read_before_open_part();
+        }
+    });
+
+    let ColumnProps { shown, revealed, .. } = props;
+    let state = &revealed.state;
+    let feedback = (
+        (state.note, state.near_miss, state.is_out_of_steps, shown.is_dead_end),
+        shown.level.as_ref().and_then(|level| level.note),
+        shown.incident.as_ref().map(|it| (it.seed, it.is_open(), it.has_ended())),
+    );
+    let room = (props.is_terminal_open, props.picture.is_some());
+    use_effect_with((state.block, state.done.len(), step, feedback, room), move |_| {
+        // A follower reads at the teacher's pace.
+        if is_following {
+            mark_read_in_view();
+        }
+        if !is_in_editor() {
+            show_next_action();
+        }
+    });
+}
+
+fn unread() -> impl Iterator<Item = Element> {
+    let found = document().query_selector_all(&format!("main.unit {UNREAD}")).ok();
+    let count = found.as_ref().map_or(0, |found| found.length());
+    (0..count).filter_map(move |index| found.as_ref()?.item(index)?.dyn_into().ok())
+}
+
+fn mark_read_above(limit: f64) {
+    for part in unread().filter(|part| bottom(part) <= limit + 1.0) {
+        // The name is a valid one.
+        part.set_attribute("data-read", "").ok();
+    }
+}
+
+fn mark_read_in_view() {
+    let bar = element("main.unit > .next-action").map(|bar| top(&bar));
+    bar.or_else(|| Some(bottom(&*element("main.unit")?))).into_iter().for_each(mark_read_above);
+}
+
+/// Lets a resumed unit open at the text after its last finished exercise.
+fn mark_read_before_open_part() {
+    let played = ".lesson-block:not(.current) > :is(.finished, .card, .transcript)";
+    let last = unread().filter(|part| part.closest(played).ok().flatten().is_some()).last();
+    let limit = element(".challenge").map(|it| top(&it)).or(last.map(|it| bottom(&it)));
+    limit.into_iter().for_each(mark_read_above);
+}
+
+/// Scrolls until the end of the open part is in view, or the first unread part is at the top.
+fn show_next_action() {
+    let Some(column) = element("main.unit") else { return };
+    let (now, edge) = (f64::from(column.scroll_top()), top(&column));
+
+    // A challenge is read from its top, and its buttons stay in view by themselves.
+    let to_end = |part: &Element| now + bottom(part) + MARGIN_PX - bottom(&column);
+    let to_top = |part: &Element| now + top(part) - edge - MARGIN_PX - cover_above(part);
+    let wanted = match (element(".challenge .advice p"), element(".challenge")) {
+        (Some(advice), _) if element("#result").is_none() => now.max(to_end(&advice) + BUTTONS_PX),
+        (_, Some(challenge)) => to_top(&challenge),
+        (_, None) => {
+            let end = [".step.playing", ".go-on", ".ending", ".lesson-block:last-child"];
+            end.into_iter().find_map(element).map_or(now, |end| now.max(to_end(&end)))
+        }
+    };
+
+    let first_unread = unread().find(|part| bottom(part) > top(part));
+    let target = first_unread.map_or(wanted, |part| wanted.min(to_top(&part)));
+
+    // The picture has just moved to the next exercise, and would seem to fly back.
+    let options = ScrollToOptions::new();
+    options.set_top(target);
+    if target < now || element(".in-text").is_some() {
+        options.set_behavior(ScrollBehavior::Instant);
+    }
+    column.scroll_to_with_scroll_to_options(&options);
+}
+
+/// The height of what would lie on `part` at the top of the column: a banner, or the picture.
+fn cover_above(part: &Element) -> f64 {
+    let banner = element("main.unit > .visit").map_or(0.0, |it| bottom(&it) - top(&it));
+    let is_below_picture = part.closest(".pinned ~ *, .blocks ~ *").ok().flatten().is_some();
+    if is_below_picture { banner.max(pinned_height()) } else { banner }
+}
+
+fn top(element: &Element) -> f64 {
+    element.get_bounding_client_rect().top()
+}
+
+fn bottom(element: &Element) -> f64 {
+    element.get_bounding_client_rect().bottom()
+}
+
+/// Scrolls to the button that checks the option that was just chosen.
+pub fn show_check_button() {
+    let button = element(".lesson-block:last-child .commit");
+    button.inspect(|button| scroll_to(button, ScrollLogicalPosition::Nearest));
+}
+
+/// Hook: scrolls the "lesson waits" notice or the error message into view.
+#[hook]
+pub fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {
+    use_effect_with((is_away, error), |_| {
+        let notice = element(".lesson .away, .lesson .trouble");
+        notice.iter().for_each(|notice| scroll_to(notice, ScrollLogicalPosition::Nearest));
+    });
+}

@@ -1,0 +1,124 @@
+//! The terminal's part in an exercise: when it opens, and to whom its lines go.
+
+use hashslot_lesson::format::{CommandForm, Goal};
+use yew::prelude::*;
+
+use super::screen::{Screen, ScreenAction};
+use super::sender::Sender;
+use super::{Props, recipients};
+use crate::browser::media::use_is_narrow;
+use crate::lab::ViewState;
+use crate::lab::client::LabClient;
+use crate::lab::goal::needs_typing;
+use crate::lab::model::{Action, Activity, current_goal, current_task};
+use crate::lab::progress::has_progress;
+
+/// The commands that the current task of a level offers for typing.
+pub fn offered_commands(props: &Props) -> &[CommandForm] {
+    let open = props.source.as_deref().zip(props.shown.as_deref());
+    let task = open.and_then(|(lesson, shown)| {
+        let level = shown.level.as_ref().filter(|level| !level.is_day)?;
+        let is_open = level.challenge.as_ref().is_none_or(|state| state.result.is_none());
+        current_task(lesson, shown).filter(|_| is_open)
+    });
+    task.map_or(&[], |task| &task.commands)
+}
+
+/// Hook: opens the terminal for a task with commands. It closes for a result, for the next
+/// cluster and, on a phone, for the next task without any.
+#[hook]
+pub fn use_task(
+    props: &Props,
+    commands: &[CommandForm],
+    screen: &UseReducerHandle<Screen>,
+    client: &LabClient,
+) {
+    let (screen, client, is_narrow) = (screen.clone(), client.clone(), use_is_narrow());
+    let level = props.shown.as_ref().and_then(|shown| shown.level.as_ref());
+    let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
+    let open = props.source.as_deref().zip(props.shown.as_deref());
+    let task = open.and_then(|(lesson, shown)| current_task(lesson, shown));
+    let port = task.and_then(recipients::named_by).or_else(|| open?.1.ports.first().copied());
+    let sender = commands.first().zip(port).map(|(form, port)| recipients::of(form, port));
+    let state = level.and_then(|level| level.challenge.as_ref());
+    let is_over = state.is_some_and(|state| state.result.is_some());
+    let known = use_mut_ref(|| None);
+    use_effect_with((cluster, sender, is_over), move |(cluster, sender, _)| {
+        let is_new = known.replace(cluster.clone()) != *cluster;
+        if cluster.is_none() {
+            return;
+        }
+        if is_new {
+            screen.dispatch(ScreenAction::ClearLog);
+        }
+        screen.dispatch(ScreenAction::SetSender(sender.clone().unwrap_or_default()));
+        if sender.is_some() && !is_narrow {
+            client.dispatch(Action::ShowTerminal(true));
+        } else if is_new || is_over || sender.is_none() && is_narrow {
+            client.dispatch(Action::ShowTerminal(false));
+        }
+    });
+}
+
+/// The goal that the learner works on.
+pub fn open_goal(props: &Props) -> Option<&Goal> {
+    current_goal(props.source.as_deref()?, props.shown.as_deref()?)
+}
+
+/// Hook: opens the terminal for a goal that needs typing. It closes when the learner has left the
+/// goal's result, whose replies the next text may speak of.
+#[hook]
+pub fn use_goal(props: &Props, client: &LabClient) {
+    let (client, is_narrow) = (client.clone(), use_is_narrow());
+    let state = props.shown.as_ref().map(|shown| &shown.lesson);
+    let is_typed = open_goal(props).is_some_and(needs_typing);
+    let shows_result = state.is_some_and(|state| state.shows_result);
+
+    // The introduction needs the room, and a teacher who is about to present needs the keys.
+    let open = props.source.as_deref().zip(state);
+    let has_begun = open.is_some_and(|(lesson, state)| has_progress(lesson, state));
+
+    let goal = state.filter(|_| open_goal(props).is_some()).map(|state| state.block);
+    let was_at_goal = use_mut_ref(|| false);
+    use_effect_with((props.lesson.clone(), goal, shows_result), move |&(_, goal, shows_result)| {
+        // A phone has no room for the terminal beside a text.
+        let stays = shows_result && !is_narrow;
+        let was_at_goal = was_at_goal.replace(goal.is_some() || stays);
+        if is_typed && has_begun && !is_narrow {
+            client.dispatch(Action::ShowTerminal(true));
+        } else if was_at_goal && !stays {
+            client.dispatch(Action::ShowTerminal(false));
+        }
+    });
+}
+
+/// Hook: in a lesson, keeps the prompt where the open goal needs it, or else at the node that the
+/// picture's client is at.
+#[hook]
+pub fn use_picture_client(props: &Props, screen: &UseReducerHandle<Screen>) {
+    let is_in_lesson = |shown: &&ViewState| {
+        matches!(Activity::of(shown), Activity::Lesson) && shown.live.is_none()
+    };
+    let shown = props.shown.as_deref().filter(is_in_lesson);
+    let block = props.shown.as_ref().map(|shown| (props.lesson.clone(), shown.lesson.block));
+    let is_on_branch = props.shown.as_ref().is_some_and(|shown| shown.branch().is_some());
+    let (mover, follower) = (screen.dispatcher(), screen.dispatcher());
+    let is_in_lesson = shown.is_some();
+
+    // The choice of a recipient also ends when the learner returns to the lesson's own run.
+    let last_block = use_mut_ref(|| None);
+    use_effect_with((block.clone(), is_on_branch), move |(block, is_on_branch)| {
+        let has_moved = last_block.replace(block.clone()) != *block;
+        if is_in_lesson && (has_moved || !is_on_branch) {
+            mover.dispatch(ScreenAction::MoveOn);
+        }
+    });
+    let sender = shown.map(|shown| {
+        let goal = props.source.as_deref().and_then(|lesson| current_goal(lesson, shown));
+        let needed = goal.and_then(|goal| goal.prompt(&shown.lesson.checks));
+        needed.map_or_else(|| Sender::in_picture(shown), Sender::from)
+    });
+    use_effect_with((block, is_on_branch, sender), move |(.., sender)| {
+        sender.iter().for_each(|it| follower.dispatch(ScreenAction::FollowPicture(it.clone())));
+    });
+}
