@@ -119,7 +119,7 @@ async fn vote_and_reveal(teacher: &Page, [ann, bob, cy]: [&Page; 3]) {
     teacher.wait_for_text(".poll .verdict", "Why not A? A node does not fetch").await;
     assert_accessible(teacher, "class-revealed").await;
     ann.wait_for_text(".verdict", "Right.").await;
-    bob.wait_for_text(".verdict", "No.").await;
+    bob.wait_for_text(".verdict", "Not quite.").await;
     cy.find(".verdict").await;
     assert_eq!(
         texts(cy, ".verdict > p:first-child").await,

@@ -51,8 +51,7 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         page.enter_line(SOLUTION).await;
         watch(&page).await;
         page.wait_for_text(".finished.done", "Store the key").await;
-        page.escape().await;
-        watch(&page).await;
+        press(&page, "#primary.return").await;
         press(&page, ".tone-call").await;
         press(&page, "#primary.run").await;
         page.wait_for_text(".blocks", "7004> GET user:1\n\"alice\"").await;

@@ -21,6 +21,7 @@ fn at_the_election() -> Twin {
     let mut twin = Twin::of_lesson("a-master-dies");
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Quiz { .. }));
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Goal { .. }));
+    twin.request(RequestKind::CatchUp);
     twin
 }
 

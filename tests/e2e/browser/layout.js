@@ -3,7 +3,7 @@
 window.layout ??= (() => {
   // Five lines of text.
   const READING_MIN_PX = 120;
-  // The most controls in view, apart from nodes, folds, links in the text and options.
+  // The most controls in view, apart from nodes, folds, links in the text, options and the terminal.
   const CONTROLS_MAX = 16;
   // On a lower screen, a long goal has to be scrolled.
   const WHOLE_GOAL_MIN_PX = 768;
@@ -58,7 +58,7 @@ window.layout ??= (() => {
     const controls = all(":is(a[href], button, summary, select, input, [role=slider])").filter(
       (control) =>
         control.checkVisibility({ visibilityProperty: true }) &&
-        !control.matches(".fold, .option *, .node, .lesson-block :is(p, li, td) a") &&
+        !control.matches(".fold, .option *, .node, .terminal *, .lesson-block :is(p, li, td) a") &&
         (!control.closest("main") || overlaps(box(control), box(one("main")))),
     );
     mostControls = Math.max(mostControls, controls.length);
@@ -147,6 +147,7 @@ window.layout ??= (() => {
       const step = async (name, selector) => {
         place = name;
         if (selector) await click(one(selector));
+        reader.look();
         checkColumn();
         checkInView("#declare", "the check");
       };

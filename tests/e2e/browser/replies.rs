@@ -92,6 +92,11 @@ async fn the_reply_to_an_own_line_is_in_view_at_a_question_at_a_goal_and_after_t
             }
             page.tick_until_found(result).await;
 
+            // After the win, a phone closes the terminal, and the caption has the reply.
+            if screen.width == Screen::PHONE.width && result == ".finished.done" {
+                page.wait_for_text("#says", "7002").await;
+                continue;
+            }
             page.wait_until_stable().await;
             assert_eq!(page.evaluate(IS_REPLY_IN_VIEW).await, true, "{lines:?}, {screen:?}");
         }

@@ -163,8 +163,8 @@ async fn the_terminal_is_true_wide_and_forgiving() {
     play_until(&page, "end").await;
     page.open_steps().await;
     let stage = page.bounding_box(".stage").await;
-    page.click("#lessons summary").await;
-    page.click("#open-terminal").await;
+    page.open_terminal().await;
+    page.click("#terminal-width").await;
     let [left, _, width, _] = page.bounding_box("#terminal.wide").await;
     assert_eq!((left, width), (0.0, stage[0] + stage[2]), "as wide as the page");
     page.click("#recipients [data-sender='>']").await;

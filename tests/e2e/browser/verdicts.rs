@@ -30,7 +30,7 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     let page = browser.open(&server.lesson("hash-slots"), Screen::LAPTOP, Theme::Light).await;
     page.use_manual_clock().await;
     page.drop_file("verdicts.md", LESSON).await;
-    page.wait_for_text(".predict", "Or click a node").await;
+    page.wait_for_text(".predict", "also click a node").await;
     page.click(".node[data-port='7001']").await;
     page.click("[role=menuitem]").await;
     page.wait_for_text(".option:has(:checked)", "198.51.100.12:6379").await;
@@ -44,6 +44,6 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     page.click(".continue").await;
     page.click(".quiz .option input").await;
     page.click(".commit").await;
-    page.wait_for_text(".quiz .verdict", "No. The right answer is:\n16384").await;
+    page.wait_for_text(".quiz .verdict", "Not quite. The right answer is:\n16384").await;
     page.assert_clean().await;
 }

@@ -35,7 +35,7 @@ async fn a_student_types_asks_why_undoes_skips_and_comes_back() {
     page.click("#undo").await;
     page.wait_for_text("#terminal-log", "before this line: redis-cli -p 7000 set foo 1").await;
     page.click("#undo").await;
-    page.tick_until_text(".card.open", "Task 2 of").await;
+    page.tick_until_text(".card.open", "Create a cluster of three masters").await;
     for task in ["Store two keys", "Stop a master", "Read the new epoch"] {
         page.click("#skip-task").await;
         page.tick_until_text(".blocks", task).await;

@@ -27,7 +27,14 @@ pub(super) fn faults(lesson: &str, seen: &Value) -> Vec<String> {
         list("faults").filter_map(|fault| fault.as_str().map(str::to_owned)).collect();
     let mut twin = Twin::of_lesson(lesson);
     assert_offered(&mut twin, list("offered"));
-    let done = twin.shown().lesson.done.clone();
+
+    // The page does not show the steps that set a lesson up.
+    let is_setup = |line| {
+        let block = twin.lesson().blocks.iter().rfind(|block| block.line() <= line);
+        matches!(block, Some(Block::Lab(lab)) if lab.is_setup())
+    };
+    let done = twin.shown().lesson.done.iter().filter(|step| !is_setup(step.line));
+    let done: Vec<_> = done.cloned().collect();
     let revealed: Vec<(usize, u64)> = list("revealed")
         .map(|pair| (pair[0].as_u64().unwrap_or(0) as usize, pair[1].as_u64().unwrap_or(0)))
         .collect();

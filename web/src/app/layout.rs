@@ -115,7 +115,11 @@ impl Layout<'_> {
                 <Dock tab={model.tab()} shown={model.shown.clone()} why={model.why.clone()}
                     masters={model.lesson.as_ref().map_or(1, |open| open.front.cluster.masters)}
                     ringed={model.panels.ringed.clone()} />
-                if let Some(sheet) = model.panels.sheet { { self.sheet(sheet) } }
+                // Yew inserts a new panel before the next node that it knows, and a closed dock has
+                // none. A dialog that closes in the same render would be gone by then.
+                <div class="dialogs">
+                    if let Some(sheet) = model.panels.sheet { { self.sheet(sheet) } }
+                </div>
             </>
         }
     }

@@ -6,7 +6,8 @@ use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use crate::browser::dom::{close_menu, is_for_text};
+use crate::browser::dom::{close_menu, element, is_for_text};
+use crate::lab::ViewState;
 use crate::lab::client::LabClient;
 use crate::lab::model::{Action, Model, Playback, Sheet, Tab};
 use crate::screens::projector;
@@ -61,6 +62,9 @@ pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
                 if is_for_text(event) || begins_command(event) && terminal::take_focus() {
                     return;
                 }
+                if opens_terminal(event, shown.as_deref()) {
+                    return client.dispatch(Action::Connect(None));
+                }
                 if let Some(wanted) = move_of(event, is_still) {
                     event.prevent_default();
                     wanted.execute(&client, shown.as_deref());
@@ -75,6 +79,14 @@ pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
 
 fn begins_command(event: &KeyboardEvent) -> bool {
     matches!(event.key().as_bytes(), [sign] if sign.is_ascii_alphanumeric() || *sign == b'$')
+}
+
+/// Whether the learner begins to type at a goal whose terminal is closed. A teacher's `p` still
+/// presents a lesson that begins with one.
+fn opens_terminal(event: &KeyboardEvent, shown: Option<&ViewState>) -> bool {
+    let is_at_goal = shown.is_some_and(|it| it.turn.is_none() && terminal::is_at_goal(it));
+    let is_letter = event.key().chars().all(|sign| !sign.is_ascii_digit() && sign != 'p');
+    is_at_goal && begins_command(event) && is_letter && element("dialog[open]").is_none()
 }
 
 fn action_of(event: &KeyboardEvent) -> Option<Action> {

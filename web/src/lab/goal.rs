@@ -1,6 +1,6 @@
 //! How the page offers the tools of a goal: by clicks, or in the terminal.
 
-use hashslot_lesson::format::{ConditionKind, Goal, Tool};
+use hashslot_lesson::format::{ConditionKind, Goal, GoalCondition, Tool};
 
 /// The verbs that the menu of a node offers.
 const MENU_VERBS: [&str; 10] = [
@@ -25,6 +25,14 @@ pub fn can_click(goal: &Goal) -> bool {
 pub fn needs_typing(goal: &Goal) -> bool {
     let needs_reply = goal.wanted.iter().any(|it| matches!(it.what, ConditionKind::Answer { .. }));
     needs_reply || !goal.tools.iter().all(is_in_menu)
+}
+
+/// Whether letting time pass can help: the goal has a wait, a fault, or a requirement on state.
+pub fn needs_time(goal: &Goal) -> bool {
+    let is_reply = |it: &GoalCondition| matches!(it.what, ConditionKind::Answer { .. });
+    goal.solution.iter().any(|written| written.step.only_waits())
+        || !goal.wanted.iter().all(is_reply)
+        || can_click(goal)
 }
 
 /// The words of the commands that the goal's card names. A label may hide a command's arguments.

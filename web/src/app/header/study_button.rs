@@ -17,7 +17,10 @@ pub fn study_button(client: &LabClient, elapsed: SimDuration) -> Html {
     let onclick = move |_: MouseEvent| {
         let on_show = Callback::from({
             let client = client.clone();
-            move |elapsed| client.look(RequestKind::Seek { elapsed })
+            move |elapsed| {
+                client.dispatch(Action::ShowSteps(true));
+                client.look(RequestKind::Seek { elapsed });
+            }
         });
         close_menu();
         client.dispatch(Action::Pause);

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::challenge::ChallengeBlock;
 use super::guess::Guess;
 use super::look::LookBlock;
-use super::task::TaskCard;
+use super::task::{TaskCard, heading};
 use super::{ColumnProps, Unit, finished};
 use crate::lab::client::use_lab_client;
 use crate::lab::reveal::{Revealed, must_return};
@@ -48,7 +48,9 @@ pub fn view(props: &ColumnProps, is_printing: bool) -> Html {
         let last = indices.iter().rposition(|&index| !blocks[index].is_text()).unwrap_or(0);
         let is_at_end = last + 1 == indices.len();
         let is_read = shown.incident.as_ref().is_some_and(|incident| !incident.is_open());
-        let class = classes!("in-text", (is_at_end && !is_read).then_some("pinned"));
+        // Between the picture and the terminal, only the short card of a task would fit.
+        let is_crowded = props.is_terminal_open && shown.level.is_none();
+        let class = classes!("in-text", (is_at_end && !is_read && !is_crowded).then_some("pinned"));
         let place = if is_at_end { last } else { (last + 1).min(rows.len()) };
         rows.insert(place, html! { <div key="picture" {class}>{ picture }</div> });
     }
@@ -140,7 +142,8 @@ fn BlockView(props: &Props) -> Html {
 
         (Block::Goal(goal), shown) => {
             let shown = shown.filter(|_| is_current);
-            goal_view(goal, verdict, shown.map(|shown| attempt(revealed, &shown)), on_do)
+            let attempt = shown.map(|shown| attempt(revealed, &shown));
+            goal_view(goal, heading(lesson, index), verdict, attempt, on_do)
         }
         (Block::Task(task), Some(shown)) if task.challenge.is_some() => html! {
             <ChallengeBlock unit={unit.clone()} {shown} />
@@ -165,13 +168,14 @@ fn BlockView(props: &Props) -> Html {
 /// Renders a goal. One that the learner has reached and left is a line, like a finished task.
 fn goal_view(
     goal: &Goal,
+    heading: String,
     verdict: Option<RunnerRequest>,
     attempt: Option<Attempt>,
     on_do: Callback<RequestKind>,
 ) -> Html {
     match attempt.is_none() && verdict.as_ref().is_some_and(finished::is_success) {
         true => finished::line(&goal.task, verdict.as_ref()),
-        false => html! { <GoalBlock goal={goal.clone()} {attempt} {verdict} {on_do} /> },
+        false => html! { <GoalBlock goal={goal.clone()} {heading} {attempt} {verdict} {on_do} /> },
     }
 }
 

@@ -42,7 +42,13 @@ pub fn card(unit: &Unit, shown: &ViewState, client: &LabClient) -> Html {
         }),
     ];
     let is_perfect = tasks + questions > 0 && done + right == tasks + questions;
-    let heading = if is_perfect { t!("Everything right!") } else { t!("That was the last step.") };
+    let heading = if is_perfect {
+        t!("Everything right!")
+    } else if tasks > 0 && done == tasks {
+        t!("Well done!")
+    } else {
+        t!("That was the last step.")
+    };
 
     html! {
         <section class={classes!("ending", "card", is_perfect.then_some("perfect"))} id="the-end"

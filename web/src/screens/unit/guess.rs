@@ -5,6 +5,7 @@ use std::sync::Arc;
 use hashslot_lesson::format::{Block, Quiz, QuizOption};
 use yew::prelude::*;
 
+use super::task::SkipTour;
 use crate::browser::locale::{gap, markup, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::{Lesson, RequestKind, RunnerRequest};
@@ -41,13 +42,16 @@ pub fn Guess(Props { lesson, index, open, verdict }: &Props) -> Html {
         html! { <button type="button" class="guess" data-once="" {onclick}>{ text }</button> }
     };
     html! {
-        <section class="card open" aria-label={t!("Take a guess")}>
-            <div class="task" id={(index == open).then_some("primary")} tabindex="-1">
-                <span class="kind">{ t!("Take a guess") }</span>
-                <p class="what">{ inline_md(&quiz.question) }</p>
-            </div>
-            <p class="choices">{ for quiz.options.iter().enumerate().map(option) }</p>
-        </section>
+        <>
+            <section class="card open" aria-label={t!("Take a guess")}>
+                <div class="task" id={(index == open).then_some("primary")} tabindex="-1">
+                    <span class="kind">{ t!("Take a guess") }</span>
+                    <p class="what">{ inline_md(&quiz.question) }</p>
+                </div>
+                <p class="choices">{ for quiz.options.iter().enumerate().map(option) }</p>
+            </section>
+            <SkipTour lesson={lesson.clone()} />
+        </>
     }
 }
 

@@ -172,7 +172,7 @@ fn Column(props: &ColumnProps) -> Html {
             }
             { arrival(&unit.arrival, unit.place.as_deref(), has_begun, &client) }
             <EnglishNote />
-            <div ref={content.clone()} onchange={|_| scroll::show_check_button()}>
+            <div ref={content.clone()}>
                 <div class="blocks" lang={lesson.front.lang.clone()}>
                     { blocks::view(props, is_printing) }
                 </div>

@@ -91,7 +91,8 @@ pub fn NextAction(props: &Props) -> Html {
                         { t!("Continue \u{2192}") }
                     </button>
                     <span class="dim">
-                        { t!("The picture shows your result, until you continue.") }
+                        { t!("The picture shows your result. The lesson goes on without your \
+                              moves.") }
                     </span>
                 </p>
             }

@@ -138,12 +138,6 @@ fn bottom(element: &Element) -> f64 {
     element.get_bounding_client_rect().bottom()
 }
 
-/// Scrolls to the button that checks the option that was just chosen.
-pub fn show_check_button() {
-    let button = element(".lesson-block:last-child .commit");
-    button.inspect(|button| scroll_to(button, ScrollLogicalPosition::Nearest));
-}
-
 /// Hook: scrolls the "lesson waits" notice or the error message into view.
 #[hook]
 pub fn use_scroll_to_notice(is_away: bool, error: Option<UiError>) {

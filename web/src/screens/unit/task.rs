@@ -11,7 +11,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::buttons::{Buttons, use_buttons};
-use super::controls::{Controls, has_primary};
+use super::controls::{Controls, has_primary, menu_label};
 use crate::browser::locale::{render, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::{Lesson, RequestKind, ViewState};
@@ -37,7 +37,6 @@ pub fn TaskCard(Props { lesson, index, shown }: &Props) -> Html {
         Some(_) => LevelRequest::Workshop(WorkshopRequest::Skip),
         None => LevelRequest::Skip,
     };
-    let can_skip_tour = lesson.is_level() && lesson.challenge().is_some();
 
     html! {
         <>
@@ -47,6 +46,9 @@ pub fn TaskCard(Props { lesson, index, shown }: &Props) -> Html {
                     <p class="what">{ inline_md(&task.text) }</p>
                 </div>
                 { progress(task, level) }
+                if is_played_on_cards(task) {
+                    <p class="rules">{ t!("Click a server in the picture.") }</p>
+                }
                 if level.workshop.is_none() {
                     <Controls task={task.clone()} shown={shown.clone()} />
                 }
@@ -61,26 +63,45 @@ pub fn TaskCard(Props { lesson, index, shown }: &Props) -> Html {
                         .enabled(is_open).quiet() }
                 </p>
             </section>
-            if can_skip_tour {
-                <p class="aside">
-                    { buttons.challenge("to-challenge", t!("Go straight to the challenge"),
-                        ChallengeRequest::Begin).html() }
-                </p>
-            }
+            <SkipTour lesson={lesson.clone()} />
         </>
     }
 }
 
-/// The words above a task. A level counts its steps, since it has no sections that would.
-fn heading(lesson: &Lesson, index: usize) -> String {
-    if !lesson.is_level() {
-        return t!("Your turn");
-    }
+#[derive(Properties, PartialEq)]
+pub struct SkipTourProps {
+    pub lesson: Arc<Lesson>,
+}
 
-    let is_step = |block: &&Block| matches!(block, Block::Task(task) if task.challenge.is_none());
+/// The link below the open card of a level, which leads to its challenge.
+#[component]
+pub fn SkipTour(SkipTourProps { lesson }: &SkipTourProps) -> Html {
+    let buttons = use_buttons();
+    let label = t!("Go straight to the challenge");
+    html! {
+        if lesson.is_level() && lesson.challenge().is_some() {
+            <p class="aside">
+                { buttons.challenge("to-challenge", label, ChallengeRequest::Begin).html() }
+            </p>
+        }
+    }
+}
+
+/// The words above the goal or the task in the block `index`.
+pub fn heading(lesson: &Lesson, index: usize) -> String {
+    let is_step = |block: &&Block| match block {
+        Block::Task(task) => task.challenge.is_none(),
+        other => matches!(other, Block::Goal(_)),
+    };
     let number = lesson.blocks[..=index].iter().filter(is_step).count();
     let count = lesson.blocks.iter().filter(is_step).count();
-    t!("Task {number} of {count}", number, count)
+    if count == 1 { t!("Your turn") } else { t!("Task {number} of {count}", number, count) }
+}
+
+/// Whether the task is played by clicks on servers. The picture itself shows what to drag.
+fn is_played_on_cards(task: &Task) -> bool {
+    let is_dragged = |gesture| matches!(gesture, Gesture::MoveSlots | Gesture::Place);
+    task.tools.iter().any(|tool| menu_label(tool.gesture).is_some() && !is_dragged(tool.gesture))
 }
 
 /// Renders how far the learner has come, where a task has several parts.

@@ -14,7 +14,7 @@ use super::checklist::checks;
 use crate::browser::dom::scroll_to;
 use crate::browser::locale::{self, gap, markup, render, t, tn};
 use crate::lab::client::use_lab_client;
-use crate::lab::goal::{can_click, needs_typing};
+use crate::lab::goal::{can_click, needs_time, needs_typing};
 use crate::lab::model::Action;
 use crate::lab::{RequestKind, RunnerRequest};
 use crate::widgets::console::step::{lesson_row, step_row};
@@ -27,6 +27,8 @@ const NEAR_LIMIT: u32 = 1;
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub goal: Goal,
+    /// The words above the instruction.
+    pub heading: AttrValue,
     /// The result; `None` while the goal is open.
     pub verdict: Option<RunnerRequest>,
     /// The state of the attempt; `None` unless this is the lesson's current block.
@@ -79,7 +81,7 @@ pub fn GoalBlock(props: &Props) -> Html {
         <section {class} aria-label={t!("Your turn")} ref={card}>
             // No button takes the focus, since Enter must neither skip the goal nor show a hint.
             <div class="task" id={is_awaited.then_some("primary")} tabindex="-1">
-                <span class="kind">{ t!("Your turn") }</span>{ prose(&goal.task) }
+                <span class="kind">{ &props.heading }</span>{ prose(&goal.task) }
             </div>
             if open.is_some() || is_won { { checks(goal, &states) } }
             if let Some(attempt) = open {
@@ -205,7 +207,8 @@ fn Buttons(ButtonsProps { goal, attempt, hints, on_do }: &ButtonsProps) -> Html 
     };
 
     let has_failed = setback(attempt).is_some();
-    let can_wait = (attempt.has_begun || goal.begins_with_wait()) && !has_failed;
+    let can_wait =
+        (attempt.has_begun && needs_time(goal) || goal.begins_with_wait()) && !has_failed;
     let primary = has_failed.then_some("primary");
     let on_undo = attempt.has_begun.then(|| ask(RequestKind::Level(LevelRequest::Undo)));
 

@@ -72,7 +72,7 @@ pub fn caption(shown: &ViewState) -> Option<String> {
         (true, None) => (shown.scene.messages.last().and_then(scene::Message::explain_redirect))
             .map(|redirect| render(&redirect))
             .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
-            .or_else(|| reply.map(|reply| t!("Redis answers {reply}", reply)))
+            .or_else(|| reply.map(|reply| t!("The client gets an answer: {reply}", reply)))
             .or(event),
     }
 }

@@ -7,11 +7,11 @@ use super::screen::{Screen, ScreenAction};
 use super::sender::Sender;
 use super::{Props, recipients};
 use crate::browser::media::use_is_narrow;
-use crate::lab::ViewState;
 use crate::lab::client::LabClient;
 use crate::lab::goal::needs_typing;
 use crate::lab::model::{Action, Activity, current_goal, current_task};
 use crate::lab::progress::has_progress;
+use crate::lab::{RunnerRequest, ViewState};
 
 /// The commands that the current task of a level offers for typing.
 pub fn offered_commands(props: &Props) -> &[CommandForm] {
@@ -65,20 +65,30 @@ pub fn open_goal(props: &Props) -> Option<&Goal> {
     current_goal(props.source.as_deref()?, props.shown.as_deref()?)
 }
 
-/// Hook: opens the terminal for a goal that needs typing. It closes when the learner has left the
-/// goal's result, whose replies the next text may speak of.
+/// Hook: opens the terminal for a goal that needs typing, and empties it. The next text may speak
+/// of its replies, so it closes only at the next question, or when the learner leaves the result.
 #[hook]
-pub fn use_goal(props: &Props, client: &LabClient) {
+pub fn use_goal(props: &Props, screen: &UseReducerHandle<Screen>, client: &LabClient) {
     let (client, is_narrow) = (client.clone(), use_is_narrow());
     let state = props.shown.as_ref().map(|shown| &shown.lesson);
     let is_typed = open_goal(props).is_some_and(needs_typing);
-    let shows_result = state.is_some_and(|state| state.shows_result);
+    let shows_result = state.is_some_and(|state| {
+        state.shows_result && !matches!(state.ask, RunnerRequest::Quiz { .. })
+    });
 
     // The introduction needs the room, and a teacher who is about to present needs the keys.
     let open = props.source.as_deref().zip(state);
     let has_begun = open.is_some_and(|(lesson, state)| has_progress(lesson, state));
 
     let goal = state.filter(|_| open_goal(props).is_some()).map(|state| state.block);
+    let screen = screen.dispatcher();
+    use_effect_with(goal, move |goal| {
+        // The lines of an earlier goal were about another run.
+        if goal.is_some() {
+            screen.dispatch(ScreenAction::ClearLog);
+        }
+    });
+
     let was_at_goal = use_mut_ref(|| false);
     use_effect_with((props.lesson.clone(), goal, shows_result), move |&(_, goal, shows_result)| {
         // A phone has no room for the terminal beside a text.

@@ -82,7 +82,7 @@ pub fn Terminal(props: &Props) -> Html {
         use_effect_with(text, move |_| dispatch.dispatch(ScreenAction::Reset));
     }
     exercise::use_task(props, commands, &screen, &client);
-    exercise::use_goal(props, &client);
+    exercise::use_goal(props, &screen, &client);
     exercise::use_picture_client(props, &screen);
     use_queue(&props.queue, &screen, &target, &client);
     use_incident_transcript(props, &screen);
@@ -277,10 +277,7 @@ fn effect_note(shown: &ViewState, is_past: bool) -> String {
             t!("Start a line with a port to ask that node: 7001> INFO. Tab completes.")
         }
         _ if is_at_goal(shown) => t!("What you type here counts towards the goal."),
-        Some(_) => t!("This is a run of your own. The lesson waits for you."),
-        None => {
-            t!("Try what you like. The lesson waits, and a button leads back to it.")
-        }
+        _ => t!("Try what you like. The lesson waits, and a button leads back to it."),
     };
     let moment = is_past.then(|| {
         t!(
@@ -291,7 +288,8 @@ fn effect_note(shown: &ViewState, is_past: bool) -> String {
     locale::sentences(moment.into_iter().chain([run]))
 }
 
-fn is_at_goal(shown: &ViewState) -> bool {
+/// Whether a goal waits for the learner's moves.
+pub fn is_at_goal(shown: &ViewState) -> bool {
     let is_goal = matches!(shown.lesson.ask, RunnerRequest::Goal { .. });
     is_goal && shown.lesson.pause == Pause::Waiting
 }

@@ -96,3 +96,15 @@ fn a_site_without_urls_has_no_sitemap_card_or_report_link() {
     assert!(!files[PAGE].contains("og:") && !files[PAGE].contains("Report a mistake"));
     assert!(files[PAGE].contains("href=\"../../index.html#lesson=redirects\""));
 }
+
+#[test]
+fn a_lesson_with_tasks_shows_its_commands_and_folds_its_notes() {
+    let source = include_str!("../../../../../tests/data/cli/every-block.md");
+    let lesson = Lesson::parse("mine.md", source).unwrap();
+    let lesson = Article::new(PageId::new(Collection::Course, "mine"), lesson);
+
+    let page = &publish(&lesson, revealing())[PAGE];
+    let (before, after) = page.split_once("watch its replica").unwrap();
+    assert!(before.contains("SET user:1 alice") && before.contains("folded-note"));
+    assert!(after.contains("GET user:1") && after.contains("alice"));
+}
