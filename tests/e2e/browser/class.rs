@@ -123,7 +123,7 @@ async fn vote_and_reveal(teacher: &Page, [ann, bob, cy]: [&Page; 3]) {
     cy.find(".verdict").await;
     assert_eq!(
         texts(cy, ".verdict > p:first-child").await,
-        ["Redis gave the reply with the \u{2713}."]
+        ["Redis answered (error) MOVED 10778 127.0.0.1:7001."]
     );
     teacher.page_down_to(".poll:not(:has(.verdict))").await;
     for page in [ann, bob, cy] {

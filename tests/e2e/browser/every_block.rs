@@ -31,6 +31,7 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         watch(&page).await;
         page.click(".folded-note summary").await;
         page.wait_for_text(".folded-note[open]", "One of 16384 groups").await;
+        watch(&page).await;
         press(&page, "#primary.run").await;
 
         // The author has limited the picture, and it has no cover.

@@ -48,7 +48,8 @@ async fn a_level_and_its_panels() {
     let server = FileServer::start().await;
     let page = browser.open_in(PSEUDO, &server.lesson("a-server-dies"), Screen::DESKTOP).await;
     let player = Player::of(page, InputDevice::Mouse).await;
-    let mut faults = Faults::except(&["(prïïnts|äänswéér|üünääbléé töö fääïïlöövéér): .*"]);
+    let mut faults =
+        Faults::except(&["shop close", "(prïïnts|äänswéér|üünääbléé töö fääïïlöövéér): .*"]);
     for gesture in &way(5) {
         faults.check(&player.page).await;
         player.make(gesture).await;

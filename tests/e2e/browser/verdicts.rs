@@ -1,7 +1,6 @@
 //! The words after an answer.
 
 use hashslot_tests::browser::{Browser, FileServer, Screen, Theme};
-use serde_json::json;
 
 use super::lesson::to_present;
 
@@ -24,7 +23,7 @@ How many slots are there?
 ";
 
 #[tokio::test]
-async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
+async fn a_wrong_answer_is_explained_and_the_reply_is_quoted() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let page = browser.open(&server.lesson("hash-slots"), Screen::LAPTOP, Theme::Light).await;
@@ -38,8 +37,8 @@ async fn a_wrong_answer_is_explained_and_the_reply_is_printed_once() {
     to_present(&page).await;
     let reason = "Why not (error) MOVED 12182 198.51.100.12:6379?\nThat node has other slots.";
     page.wait_for_text(".never", reason).await;
-    let count = "return document.querySelector('.predict').innerText.split('.13:6379').length - 1;";
-    assert_eq!(page.evaluate(count).await, json!(1));
+    page.wait_for_text(".verdict", "Redis answered (error) MOVED 12182 198.51.100.13:6379.").await;
+    assert!(!page.has(".verdict .transcript").await, "the sentence has the whole reply");
 
     page.click(".continue").await;
     page.click(".quiz .option input").await;

@@ -63,7 +63,9 @@ window.inspection ??= (() => {
     if (primary.matches(".skip")) return pageClock.tick();
     const block = Number(all(".lesson-block").at(-1).dataset.block);
     offered.push({ block, text: primary.textContent });
-    if (primary !== document.activeElement) faults.add(`block ${block} does not focus its action`);
+    // A goal that is typed gives the focus to the terminal.
+    const isTyped = primary.matches(".task") && document.activeElement.matches("#terminal-line");
+    if (primary !== document.activeElement && !isTyped) faults.add(`block ${block} does not focus its action`);
     if (primary.matches("input")) {
       primary.click();
       await pageClock.settle();

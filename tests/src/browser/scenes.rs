@@ -51,7 +51,7 @@ pub const SCENES: &[Scene] = &[
     scene(
         "terminal",
         || link_at("7001 as FAIL"),
-        &[Click("#terminal-button"), Click("#terminal-width"), WaitFor("#terminal.wide")],
+        &[Click("#terminal-button"), WaitFor("#terminal")],
     ),
     scene("share", || link_at("7001 as FAIL"), &[Key("s"), WaitFor("[role=dialog], dialog")]),
     scene("keys", || link_at("7001 as FAIL"), &[Key("?"), WaitFor("[role=dialog], dialog")]),

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::browser::dom::{close_menu, element, is_for_text};
 use crate::lab::ViewState;
 use crate::lab::client::LabClient;
-use crate::lab::model::{Action, Model, Playback, Sheet, Tab};
+use crate::lab::model::{Action, Model, Playback, Sheet, Tab, TerminalInput};
 use crate::screens::projector;
 use crate::widgets::terminal;
 use crate::widgets::timeline::keys::move_of;
@@ -63,7 +63,8 @@ pub fn use_keys(model: &UseReducerHandle<Model>, client: &LabClient) {
                     return;
                 }
                 if opens_terminal(event, shown.as_deref()) {
-                    return client.dispatch(Action::Connect(None));
+                    event.prevent_default();
+                    return client.dispatch(Action::Terminal(TerminalInput::Begin(event.key())));
                 }
                 if let Some(wanted) = move_of(event, is_still) {
                     event.prevent_default();

@@ -17,6 +17,8 @@ pub enum TerminalInput {
     Echo { lines: Vec<String>, printed: Vec<String> },
     /// Prints output without a script line.
     Print(Vec<String>, Format),
+    /// Begins a line with the key that was pressed while the terminal was closed.
+    Begin(String),
     /// Adds a word to the line that is being typed.
     Insert(String),
     /// Prints the output of a workshop. A whole transcript replaces all that is there.

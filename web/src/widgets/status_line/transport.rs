@@ -55,11 +55,12 @@ pub fn Transport(Props { shown, motion, is_skip_primary }: &Props) -> Html {
     let skip = if *is_skip_primary { "primary" } else { "skip" };
     html! {
         <>
+            { button((id, "play"), icon, label, on_play) }
+            if !shown.is_caught_up { { button((skip, "skip"), SKIP, t!("Skip ahead"), on_skip) } }
+            // It is in view only while it has the focus, and must not move the buttons then.
             if let Some(from) = shown.replay_from.filter(|_| is_over) {
                 { slider(shown, from, client) }
             }
-            { button((id, "play"), icon, label, on_play) }
-            if !shown.is_caught_up { { button((skip, "skip"), SKIP, t!("Skip ahead"), on_skip) } }
         </>
     }
 }

@@ -210,6 +210,10 @@ fn carry_out(
             });
             run_until_error(client, lines.into(), on_output);
         }
+        TerminalInput::Begin(text) => {
+            screen.dispatch(ScreenAction::Type(text));
+            focus(field);
+        }
         TerminalInput::Insert(word) => {
             screen.dispatch(ScreenAction::Insert(word));
             focus(field);
