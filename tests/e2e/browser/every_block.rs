@@ -57,6 +57,7 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         press(&page, "#primary.run").await;
         page.wait_for_text(".blocks", "7004> GET user:1\n\"alice\"").await;
         page.find(".live-figure").await;
+        watch(&page).await;
 
         press(&page, "#begin").await;
         page.click(&node(7000)).await;

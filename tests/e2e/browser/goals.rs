@@ -43,7 +43,7 @@ async fn a_goal_is_missed_undone_and_reached_in_the_terminal() {
     page.press("s").await;
     page.find("#terminal-line:focus").await;
     page.type_into("#terminal-line", &format!("top 7004{ENTER}")).await;
-    page.wait_for_text("#terminal-log .mistake", "this goal does not allow that").await;
+    page.wait_for_text("#terminal .mistake", "this goal does not allow that").await;
     page.type_into("#terminal-line", CLEAR).await;
     page.type_into(".goal .hint", ENTER).await;
     page.wait_for_text(".goal .advice", "which nodes can vote").await;

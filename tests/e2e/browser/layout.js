@@ -58,7 +58,7 @@ window.layout ??= (() => {
     const controls = all(":is(a[href], button, summary, select, input, [role=slider])").filter(
       (control) =>
         control.checkVisibility({ visibilityProperty: true }) &&
-        !control.matches(".fold, .option *, .node, .terminal *, .lesson-block :is(p, li, td) a") &&
+        !control.matches(".fold, .option *, .decision *, .node, .terminal *, .lesson-block :is(p, li, td) a") &&
         (!control.closest("main") || overlaps(box(control), box(one("main")))),
     );
     mostControls = Math.max(mostControls, controls.length);

@@ -66,7 +66,8 @@ async fn a_level_and_its_panels() {
     faults.assert_none();
 
     page.evaluate("document.querySelector('dialog[open]').append('Forgotten');").await;
-    assert_eq!(page.english_texts(&[]).await.first().unwrap(), "Forgotten: English in Forgotten");
+    let found = page.english_texts(&["shop close"]).await;
+    assert_eq!(found.first().unwrap(), "Forgotten: English in Forgotten");
 }
 
 #[tokio::test]

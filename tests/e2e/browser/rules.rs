@@ -95,7 +95,7 @@ async fn a_lesson_keeps_its_output_in_view_grows_by_clicks_and_marks_simulated_s
         page.click(&selector).await;
         page.wait_until_stable().await;
     }
-    page.find(".node[data-port='7006'][aria-label*='4096 slots']").await;
+    page.wait_for_text("#stage", "1365\u{2013}5460").await;
     page.enter_line("kill 7006").await;
     page.wait_for_text("#terminal-log", "kill 7006").await;
     let marked = "return [...document.querySelectorAll('[data-simulated]')]

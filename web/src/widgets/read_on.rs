@@ -46,9 +46,11 @@ pub fn ReadOn(props: &ReadOnProps) -> Html {
     }
 }
 
-/// The height of the picture while it stays at the top of the column, as on a phone.
+/// The part of the picture that stays at the top of the column, as on a phone, in pixels.
 pub fn pinned_height() -> f64 {
-    element(".in-text.pinned").map_or(0.0, |picture| f64::from(picture.offset_height()))
+    let yielded = element("main").and_then(|it| it.style().get_property_value("--yielded").ok());
+    let yielded = yielded.and_then(|it| it.trim_end_matches("px").parse().ok()).unwrap_or(0.0);
+    element(".in-text.pinned").map_or(0.0, |picture| f64::from(picture.offset_height()) - yielded)
 }
 
 /// The pixels by which the card with the primary control reaches below the column.

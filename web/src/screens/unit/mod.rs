@@ -145,7 +145,7 @@ fn Column(props: &ColumnProps) -> Html {
     use_result_kept(revealed, props.has_acted && matches!(mode, None | Some(Mode::OwnPace)));
     use_single_clicks();
     use_focus_on_primary((state.block, next.clone(), phase), shown, has_begun);
-    use_reading_position(props, (next.clone(), phase), has_begun, is_following);
+    use_reading_position(props, &content, (next.clone(), phase), has_begun, is_following);
     use_scroll_to_notice(is_away, props.trouble.clone());
 
     let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));

@@ -16,6 +16,7 @@ use super::next_action::Next;
 use crate::browser::dom::{element, is_in_editor, scroll_to};
 use crate::lab::model::UiError;
 use crate::widgets::read_on::pinned_height;
+use crate::widgets::stage::use_size;
 
 /// The parts of the column that are read one after the other.
 const UNREAD: &str = ":is(.lesson-block > :not(.transcript, .challenge), .step.done, .verdict > *, \
@@ -30,6 +31,7 @@ const BUTTONS_PX: f64 = 60.0;
 #[hook]
 pub fn use_reading_position(
     props: &ColumnProps,
+    content: &NodeRef,
     step: (Option<Next>, Option<Phase>),
     has_begun: bool,
     is_following: bool,
@@ -48,6 +50,9 @@ pub fn use_reading_position(
             mark_read_before_open_part();
         }
     });
+
+    let size = use_size(content);
+    use_effect_with((size, step.0.clone()), |_| make_room_for_exercise());
 
     let ColumnProps { shown, revealed, .. } = props;
     let state = &revealed.state;
@@ -75,7 +80,8 @@ fn unread() -> impl Iterator<Item = Element> {
 }
 
 fn mark_read_above(limit: f64) {
-    for part in unread().filter(|part| bottom(part) <= limit + 1.0) {
+    // A figure is empty until it has loaded.
+    for part in unread().filter(|part| top(part) < bottom(part) && bottom(part) <= limit + 1.0) {
         // The name is a valid one.
         part.set_attribute("data-read", "").ok();
     }
@@ -94,9 +100,25 @@ fn mark_read_before_open_part() {
     limit.into_iter().for_each(mark_read_above);
 }
 
+/// Lets a pinned picture slide out as far as the open exercise needs. Playback gets all of it back.
+fn make_room_for_exercise() {
+    let (Some(column), Some(picture)) = (element("main.unit"), element(".in-text.pinned")) else {
+        return;
+    };
+    let card = element(".pinned + * :is(.card.open:not(#challenge), .card:has(.commit))");
+    let card = card.filter(|_| element("#primary.skip").is_none());
+
+    let height = |part: &Element| bottom(part) - top(part);
+    let needed = card.map_or(0.0, |card| height(&picture) + height(&card) + 2.0 * MARGIN_PX);
+    let yielded = (needed - height(&column)).clamp(0.0, height(&picture));
+    // The name is a valid one.
+    column.style().set_property("--yielded", &format!("{yielded}px")).ok();
+}
+
 /// Scrolls until the end of the open part is in view, or the first unread part is at the top.
 fn show_next_action() {
     let Some(column) = element("main.unit") else { return };
+    make_room_for_exercise();
     let (now, edge) = (f64::from(column.scroll_top()), top(&column));
 
     // A challenge is read from its top, and its buttons stay in view by themselves.

@@ -179,7 +179,10 @@ fn use_queue(
     let field = field.clone();
     let client = client.clone();
     use_effect_with(queue.clone(), move |queue| {
-        for input in queue.take() {
+        // Later keys may have reached the field already, so the last of these goes in first.
+        let (begun, others): (Vec<_>, Vec<_>) =
+            queue.take().into_iter().partition(|it| matches!(it, TerminalInput::Begin(_)));
+        for input in others.into_iter().chain(begun.into_iter().rev()) {
             carry_out(input, &screen, &field, &client);
         }
     });
@@ -211,7 +214,7 @@ fn carry_out(
             run_until_error(client, lines.into(), on_output);
         }
         TerminalInput::Begin(text) => {
-            screen.dispatch(ScreenAction::Type(text));
+            screen.dispatch(ScreenAction::Prepend(text));
             focus(field);
         }
         TerminalInput::Insert(word) => {

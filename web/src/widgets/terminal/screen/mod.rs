@@ -60,6 +60,8 @@ pub struct Screen {
 
 pub enum ScreenAction {
     Type(String),
+    /// Puts text before the input.
+    Prepend(String),
     /// Adds a word to the input.
     Insert(String),
     SetSender(Sender),
@@ -120,6 +122,7 @@ impl Reducible for Screen {
                 screen.typed = text.into();
                 screen.file_mistake();
             }
+            ScreenAction::Prepend(text) => screen.typed = format!("{text}{}", screen.typed).into(),
             ScreenAction::Insert(word) => {
                 let gap =
                     if screen.typed.is_empty() || screen.typed.ends_with(' ') { "" } else { " " };
