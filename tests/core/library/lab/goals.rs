@@ -120,6 +120,18 @@ fn a_dead_end_says_so_and_undo_takes_back_one_move() {
 }
 
 #[test]
+fn undo_keeps_the_earlier_moves_of_the_same_instant_and_of_earlier_ones() {
+    let mut page = at_the_stale_read();
+    for line in ["7000> SET other 1", "$ cut 7001 <-> 7004", "$ cut 7002 <-> 7005"] {
+        after(&mut page, line);
+    }
+    let spent = page.show().lesson.spent;
+    assert_eq!(undo(&mut page).lesson.spent, spent - 1);
+    page.reopened();
+    assert_eq!(undo(&mut page).lesson.spent, spent - 2);
+}
+
+#[test]
 fn a_near_miss_says_which_part_is_wrong() {
     for (line, miss) in [
         ("7003> GET hello", Some(NearMiss::TooEarly)),

@@ -29,7 +29,8 @@ fn drawn_ports(viewer: &Viewer) -> String {
 #[test]
 fn a_look_block_limits_the_picture_until_the_next_one() {
     let mut viewer = Viewer::open(&lesson(
-        "```look\nnodes: 7001, 7004\n```\n\n```lab\n$ kill 7001\n$ run until 7004 is master\n```\n\n\
+        "```look\nnodes: 7001, 7004\n```\n\n\
+         ```lab\n$ kill 7001\n$ run until 7004 is master\n```\n\n\
          ```look\nlayers: keys, disk\n```\n\n```lab\n$ restart 7001\n```\n",
     ));
     let mut seen = Vec::new();

@@ -132,11 +132,14 @@ impl<'a> Attempt<'a> {
         self.with_evidence(|evidence| NearMiss::of(self.goal, evidence))
     }
 
-    /// The last instant before the learner's last step; `None` if the attempt began with it.
-    pub fn time_before_last_step(&self) -> Option<Time> {
-        let last = self.steps().into_iter().rfind(|done| !done.step.only_waits())?;
-        let has_earlier = last.at > self.before.ends_at();
-        has_earlier.then(|| Time::from_micros(last.at.micros() - 1))
+    /// The time of the learner's last step, and the steps that precede it in that instant.
+    pub fn last_instant(&self) -> Option<(Time, Vec<Step>)> {
+        let mut steps = self.steps();
+        let last = steps.iter().rposition(|done| !done.step.only_waits())?;
+        let at = steps[last].at;
+
+        steps.truncate(last);
+        Some((at, steps.into_iter().filter(|done| done.at == at).map(|done| done.step).collect()))
     }
 
     /// Whether each reply that the goal asks for is the output of a step.

@@ -54,8 +54,8 @@ impl NearMiss {
     pub fn message(self) -> Message {
         match self {
             NearMiss::TooEarly => message!(
-                "That is the right reply, but it came too early. First do what the list has above \
-                 it, and then send the command again."
+                "That is the right reply, but it came too early. First do the lines above it in \
+                 the task, and then send the command again."
             ),
             NearMiss::OtherCommand => message!(
                 "Close: that is the reply that we want, but not yet the command. Check its \
@@ -63,7 +63,7 @@ impl NearMiss {
             ),
             NearMiss::OtherReply => message!(
                 "That is not yet the reply that we want. Read what Redis answered, and compare it \
-                 with the list."
+                 with the lines of the task."
             ),
         }
     }

@@ -1,7 +1,7 @@
 //! `Player` methods for `goal` blocks: attempts, showing the solution, and keeping a successful
 //! attempt displayed during the prose that follows.
 
-use hashslot_base::Time;
+use hashslot_base::{SimDuration, Time};
 use hashslot_sim::step::Line;
 
 use super::{LESSON, Player, SOLUTION};
@@ -63,12 +63,25 @@ impl Player {
 
         self.seek_present();
         let name = self.session.branch().name().to_owned();
-        match self.attempt().and_then(|attempt| attempt.time_before_last_step()) {
+        let (at, kept) = self.attempt().and_then(|attempt| attempt.last_instant()).unzip();
+        let kept = kept.unwrap_or_default();
+
+        // A seek cannot stop between the steps of one instant, so the earlier ones are repeated.
+        match at.filter(|&at| at > self.session.branches()[LESSON].ends_at()) {
             Some(at) => {
-                self.session.seek(at);
+                self.session.seek(Time::from_micros(at.micros() - 1));
                 self.session.fork(name);
+                self.session.run_for(SimDuration::from_micros(1));
             }
-            None => self.back_to_lesson(),
+            None => {
+                self.back_to_lesson();
+                if !kept.is_empty() {
+                    self.session.fork(name);
+                }
+            }
+        }
+        for step in kept {
+            transcript::perform(&mut self.session, &Line::Step(step));
         }
         Ok(())
     }
