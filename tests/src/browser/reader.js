@@ -3,8 +3,10 @@
 /* global pageClock */
 window.reader ??= (() => {
   const PARAGRAPHS = "main.unit :is(h2, h3, p, li, legend, .lesson-block > pre, .step.done)";
-  // The picture has its own checks, and a finished line repeats a card that was read.
-  const OTHER = ".in-text *, .finished *, .buttons, .choices, .go-on, .next-action, .aside, .step *";
+  // The captions of the picture and of a live figure change by themselves, and a finished line
+  // repeats a card that was read.
+  const OTHER =
+    ".in-text *, .live-figure *, .finished *, .buttons, .choices, .go-on, .next-action, .aside, .step *";
   // The distance from an edge of a paragraph to the middle of its line there.
   const HALF_LINE_PX = 8;
   const PRESSES_MAX = 40;
