@@ -99,14 +99,15 @@ fn a_presentation_asks_its_questions_and_plays_its_goal_and_its_task() {
 fn a_class_follows_and_votes_and_the_gradebook_counts_every_kind() {
     let Exercises { prediction, quiz, goal, task, challenge } = exercises();
     let server = ClassServer::teaching(EVERY_BLOCK);
-    let (mut ann, mut bob) = (server.student(0).0, server.student(1).0);
+    let mut ann = server.student(0).0;
+    let mut bob = server.student(1).0;
     let mut teacher = server.enter_as_teacher();
 
     let votes = [(prediction, &[1][..]), (quiz, &[0, 1][..])];
     for (block, options) in votes {
         assert_eq!(teacher.ask(&Request::Move(place(block))), Message::Done);
-        let (lesson, options) = (own_key(EVERY_BLOCK), options.to_vec());
-        let vote = Vote { lesson, block, options, is_final: false };
+        let lesson = own_key(EVERY_BLOCK);
+        let vote = Vote { lesson, block, options: options.to_vec(), is_final: false };
         assert_eq!(ann.ask(&Request::Vote(vote)), Message::Done);
     }
     teacher.overview(|all| all.tallies.iter().filter(|tally| tally.voters == 1).count() == 2);

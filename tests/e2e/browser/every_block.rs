@@ -5,6 +5,9 @@ use hashslot_tests::class::{EVERY_BLOCK, SOLUTION};
 
 use super::level_player::node;
 
+/// JavaScript that tells whether the stage hides something from the open prediction.
+const HAS_COVER: &str = "return document.querySelector('#stage').textContent.includes('hidden');";
+
 /// Plays what the last action has started, and reads up to the next one.
 async fn watch(page: &Page) {
     page.settle().await;
@@ -36,7 +39,8 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
 
         // The author has limited the picture, and it has no cover.
         page.find(&node(7004)).await;
-        assert!(!page.has(&node(7002)).await && !page.has("#stage .covered").await);
+        assert!(!page.has(&node(7002)).await);
+        assert_eq!(page.evaluate(HAS_COVER).await, false);
         for control in [".predict input[value='1']", ".commit", ".continue"] {
             press(&page, control).await;
         }
@@ -72,4 +76,18 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         page.evaluate("localStorage.clear();").await;
         page.goto("about:blank").await;
     }
+}
+
+#[tokio::test]
+async fn a_teachers_lesson_keeps_its_covers_unless_it_turns_them_off() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let link = Twin::of_text(&EVERY_BLOCK.replace("covers: none\n", "")).link();
+    let page = browser.open(&format!("{}#{link}", server.url), Screen::DESKTOP, Theme::Light).await;
+    page.find("#primary.run").await;
+    page.use_manual_clock().await;
+    watch(&page).await;
+
+    press(&page, "#primary.run").await;
+    assert_eq!(page.evaluate(HAS_COVER).await, true);
 }

@@ -1,5 +1,4 @@
-//! What the picture shows: the author's choice along the text, its state of rest, and nodes that
-//! are no members.
+//! The framing of the stage by `look` blocks, the stage after playback, and non-member nodes.
 
 use hashslot_core::base::Layer;
 use hashslot_core::lab::RequestKind;
@@ -86,13 +85,17 @@ fn a_picture_at_rest_has_no_arrow_between_nodes_and_no_marked_card() {
 fn faults_of_one_instant_share_their_caption() {
     let mut viewer =
         Viewer::open(&lesson("```lab\n$ cut 7000 <-> 7002\n$ kill 7001\n$ run 1s\n```\n"));
+    let mut cut_frames = Vec::new();
     viewer.play(|viewer, _| {
         let step = viewer.shown.scene.moment.as_ref().and_then(|moment| moment.step.clone());
         let is_stopped = viewer.draw(DESKTOP, None).card(7001).is("gone");
-        if let Some(step) = step.filter(|step| step.contains("cut")) {
-            assert_eq!(step.contains("kill 7001"), is_stopped, "{step}");
-        }
+        cut_frames.extend(step.filter(|step| step.contains("cut")).map(|step| (step, is_stopped)));
     });
+
+    assert!(!cut_frames.is_empty(), "no caption tells the cut");
+    for (step, is_stopped) in cut_frames {
+        assert_eq!(step.contains("kill 7001"), is_stopped, "{step}");
+    }
 }
 
 #[test]
