@@ -178,7 +178,7 @@ fn setback(attempt: &Attempt) -> Option<String> {
     } else if attempt.checks.iter().any(|check| check.is_lost()) {
         Some(t!("The line with the cross can no longer come true. Undo your move."))
     } else if attempt.is_out_of_steps {
-        Some(t!("You have no move left, and the list is not complete. Undo, and try another way."))
+        Some(t!("You have no move left, and the task is not done. Undo, and try another way."))
     } else if attempt.is_dead_end {
         Some(t!("This looks like a dead end: our own solution no longer works from here."))
     } else {

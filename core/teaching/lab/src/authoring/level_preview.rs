@@ -12,7 +12,8 @@ impl Workspace {
     /// Solves the open task or guess if it lies before `line`. Returns whether the next block is
     /// open then.
     pub(super) fn preview_task(&mut self, line: usize) -> bool {
-        let (lesson, index) = (self.player.lesson().clone(), self.player.block());
+        let lesson = self.player.lesson().clone();
+        let index = self.player.block();
         let is_passed = lesson.blocks.get(index + 1).is_some_and(|next| next.line() <= line);
         match lesson.blocks.get(index) {
             Some(Block::Task(task)) if task.challenge.is_some() => self.preview_challenge(line),

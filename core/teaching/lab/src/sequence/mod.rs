@@ -100,11 +100,13 @@ impl Sequence {
     ///
     /// If it cannot be drawn, the cards stay; `hashslot test` tells the author why.
     pub(crate) fn shown(player: &Player, shards: &[(u16, u16)], until: usize) -> Option<Sequence> {
-        let (lesson, session, done) = (player.lesson(), player.session(), player.done());
+        let session = player.session();
         if session.current() != LESSON || player.challenge().is_some() {
             return None;
         }
 
+        let lesson = player.lesson();
+        let done = player.done();
         let request = lesson.sequence_at(player.block(), done.len())?;
         let steps = run_steps::of_lesson(lesson);
         let excerpt = Excerpt { session, steps: &steps, done, range: request.steps, shards };

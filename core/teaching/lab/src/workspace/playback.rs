@@ -89,20 +89,24 @@ impl Workspace {
         let session = self.player.session();
         let start = match session.branch().from() {
             Some((_, forked)) => forked.min(session.branches()[LESSON].ends_at()),
-            None => {
-                let (blocks, done) = (&self.player.lesson().blocks, self.player.done());
-                let last = done.last()?;
-                let block = blocks.iter().rfind(|block| block.line() < last.line)?;
-                if matches!(block, Block::Lab(lab) if lab.is_setup()) {
-                    return None;
-                }
-                let first = done.iter().find(|step| step.line > block.line())?;
-                session.trace().get(first.position)?.at
-            }
+            None => self.start_of_last_steps()?,
         };
 
         // The first step has happened by its own instant.
         Some(start.since(self.origin()).saturating_sub(STEP_GAP))
+    }
+
+    /// The time of the first step of the last block that has run any, unless it is a setup block.
+    fn start_of_last_steps(&self) -> Option<Time> {
+        let done = self.player.done();
+        let last = done.last()?;
+        let block = self.player.lesson().blocks.iter().rfind(|block| block.line() < last.line)?;
+        if matches!(block, Block::Lab(lab) if lab.is_setup()) {
+            return None;
+        }
+
+        let first = done.iter().find(|step| step.line > block.line())?;
+        Some(self.player.session().trace().get(first.position)?.at)
     }
 
     /// Shows the next stop of the story that does not reveal the open prediction's answer, or a

@@ -87,7 +87,9 @@ impl Lesson {
         let (index, look) = self.framing_look(block)?;
         let options = look.framing.as_ref()?.sequence.as_ref()?;
 
-        let (mut steps, mut count) = (0..0, 0);
+        // Each block replaces the range, except that those below the `look` block extend it.
+        let mut steps = 0..0;
+        let mut count = 0;
         let mut is_continued = false;
         for (at, block) in self.blocks.iter().enumerate() {
             let own = count..done.min(count + run_steps::of_block(block).len());

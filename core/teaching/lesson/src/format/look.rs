@@ -17,7 +17,7 @@ pub struct Look {
     pub line: usize,
     /// The elements to highlight.
     pub sights: Vec<LookTarget>,
-    /// What the picture shows from here on, if the block decides that.
+    /// The nodes, layers or sequence diagram for the following blocks; `None` keeps the last ones.
     #[serde(default)]
     pub framing: Option<Framing>,
 }
