@@ -113,6 +113,7 @@ impl Ports {
 
             Step::Heal(None)
             | Step::Undrop
+            | Step::Design(_)
             | Step::Workload { .. }
             | Step::WorkloadOff
             | Step::Shop(_)

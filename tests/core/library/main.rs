@@ -6,6 +6,7 @@ mod addresses;
 mod client_diagnosis;
 mod client_mistakes;
 mod conditions;
+mod designs;
 mod diagnosis;
 mod doc_links;
 mod docs;

@@ -25,7 +25,7 @@ use crate::screens::sandbox::{FormSheet, SandboxColumn};
 use crate::screens::served::ServedColumn;
 use crate::screens::unit::{Finale, UnitColumn};
 use crate::widgets::dock::Dock;
-use crate::widgets::stage::{SequencePanel, StagePanel, cover, duration};
+use crate::widgets::stage::{self, ExperimentPanel, SequencePanel, StagePanel, cover, duration};
 use crate::widgets::status_line::StatusLine;
 use crate::widgets::timeline::Timeline;
 
@@ -213,19 +213,33 @@ impl Layout<'_> {
             return html! { <SequencePanel {sequence} /> };
         }
 
-        let open = model.lesson.as_ref().zip(model.revealed());
-        let framing = open.and_then(|(lesson, it)| lesson.framing_at(it.state.block).cloned());
+        // An experiment keeps its framing while the text goes on.
+        let experiment = model.shown.as_ref().and_then(|shown| shown.experiment.as_ref());
+        let block =
+            experiment.and_then(|it| it.block).or(model.revealed().map(|it| it.state.block));
+        let open = model.lesson.as_ref().zip(block);
+        let framing = open.and_then(|(lesson, block)| lesson.framing_at(block).cloned());
         let debrief = match model.activity() {
             Activity::Incident(incident) => incident.debrief.as_ref(),
             Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => None,
         };
-        html! {
-            <StagePanel shown={model.shown.clone()} lesson={model.lesson.clone()}
-                motion={model.motion} pace={model.pace} ringed={model.panels.ringed.clone()}
-                layers={model.layers.or(debrief.map(|debrief| debrief.layers))}
-                question={model.question()} aliases={self.aliases.clone()}
-                redirects={model.redirects.clone()} taken={model.taken} {framing}
-                is_calm={!model.is_sandbox() && model.mode != PageMode::Served} />
+        let props = stage::Props {
+            shown: model.shown.clone(),
+            lesson: model.lesson.clone(),
+            motion: model.motion,
+            pace: model.pace,
+            layers: model.layers.or(debrief.map(|debrief| debrief.layers)),
+            question: model.question(),
+            ringed: model.panels.ringed.clone(),
+            redirects: model.redirects.clone(),
+            aliases: self.aliases.clone(),
+            is_calm: !model.is_sandbox() && model.mode != PageMode::Served,
+            taken: model.taken,
+            framing,
+        };
+        match experiment {
+            Some(_) => html! { <ExperimentPanel ..props /> },
+            None => html! { <StagePanel ..props /> },
         }
     }
 

@@ -22,6 +22,7 @@ const LAB_STYLES: &[&str] = &[
     "note",
     "served",
     "stage",
+    "experiment",
     "picture",
     "mesh",
     "timeline",

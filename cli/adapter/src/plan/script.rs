@@ -139,6 +139,7 @@ pub fn require_real(step: &Step) -> LiveResult {
         Step::RedisCli(call) if call.is_simulator_only() => {
             only_simulated("a real redis-cli moves only the lowest slots of a master")
         }
+        Step::Design(_) => only_simulated("a real node follows only the rules of Redis"),
         Step::Clock { .. } => bail!(Unsupported, "processes on one machine share its clock"),
         Step::Workload { .. } | Step::WorkloadOff | Step::Shop(_) => {
             bail!(Unsupported, "there is no workload on a real cluster: send commands yourself")

@@ -71,6 +71,7 @@ impl Need {
             | Step::Clock { .. }
             | Step::Workload { .. }
             | Step::WorkloadOff
+            | Step::Design(_)
             | Step::Shop(_) => return None,
         })
     }

@@ -127,6 +127,7 @@ impl Cluster {
 
             // Only the simulator has these; `require_real` says why.
             Step::Roll { .. }
+            | Step::Design(_)
             | Step::Clock { .. }
             | Step::Workload { .. }
             | Step::WorkloadOff

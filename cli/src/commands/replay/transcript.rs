@@ -117,6 +117,9 @@ impl<'a> Transcript<'a> {
         is_stepping: bool,
     ) -> Self {
         progress::end_phases();
+        if written.has_experiments() {
+            errln!("The replay skips the experiments: they are not part of the lesson's run.\n");
+        }
         if is_stepping {
             errln!("Press Enter to run each step. Time goes on for the nodes while you wait.\n");
         }

@@ -67,6 +67,11 @@ impl Play {
             minutes: front.minutes,
         })?;
         loop {
+            if self.player.is_after_experiment() && self.player.branch().is_some() {
+                self.player.back_to_lesson();
+                self.screen
+                    .say("The experiment is over. The lesson goes on without your moves.")?;
+            }
             self.player.play_to_pause();
             self.show_findings()?;
             match self.player.next() {

@@ -6,6 +6,8 @@ use hashslot::failure::Failure;
 use hashslot_lesson::format::{Markdown, Move, Task, Tool};
 use hashslot_lesson::readable::syntax_of;
 use hashslot_lesson::transcript::refusal_line;
+use hashslot_sim::session::Twin;
+use hashslot_view::designs::{Outcomes, disclaimer};
 
 use super::item::{Item, Prose};
 use super::learner::UserInput;
@@ -28,6 +30,27 @@ impl Play {
 
         self.draw_news()?;
         self.screen.show(&Item::Task { line: task.line, task: Prose(task.text.clone()) })?;
+        let designs = task.experiment.as_ref().map(|experiment| experiment.designs);
+        if let Some(sentence) = designs.and_then(disclaimer) {
+            self.screen.show(&Item::Printed { lines: vec![sentence.message().english()] })?;
+        }
+
+        self.read_moves(task)?;
+        self.show_outcome_on_redis()
+    }
+
+    /// Prints the line that stands for the second picture, after an experiment.
+    fn show_outcome_on_redis(&mut self) -> Result<(), Failure> {
+        let session = self.player.session();
+        let compares = self.player.is_after_experiment()
+            && self.player.experiment().is_some_and(|(_, it)| it.compares);
+        let Some(twin) = compares.then(|| Twin::of(session)).flatten() else { return Ok(()) };
+
+        let line = Outcomes::of(session, &twin).line().english();
+        Ok(self.screen.show(&Item::Printed { lines: vec![line] })?)
+    }
+
+    fn read_moves(&mut self, task: &Task) -> Result<(), Failure> {
         if !self.learner.is_interactive() {
             return self.solve(task);
         }

@@ -14,6 +14,8 @@ use hashslot_lesson::guide::{Pending, has_succeeded};
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader::{Addressee, Input};
 use hashslot_lesson::transcript::{self, Output};
+use hashslot_sim::session::Twin;
+use hashslot_view::designs::{Outcomes, disclaimer};
 
 use super::attached::Attached;
 use super::builtins::{self, BUILTINS};
@@ -34,6 +36,8 @@ pub struct Repl {
     pub rerun: Option<Rerun>,
     /// The terminal on which a person reads the output; `None` for a pipe or a file.
     pub terminal: Option<Terminal>,
+    /// The same run on Redis, while the nodes follow a design.
+    twin: Option<Twin>,
 }
 
 /// The run of an experiment, with the branch and the time at which it was asked for.
@@ -70,7 +74,14 @@ impl LineOutput {
 
 impl Repl {
     pub fn new(session: Session) -> Repl {
-        Repl { session, reader: Reader::default(), attached: None, rerun: None, terminal: None }
+        Repl {
+            session,
+            reader: Reader::default(),
+            attached: None,
+            rerun: None,
+            terminal: None,
+            twin: None,
+        }
     }
 
     /// Evaluates a line. Blank lines and comments are ignored.
@@ -229,7 +240,22 @@ impl Repl {
         let missing = transcript::explain_timeout(self.session.world(), line, refusal.as_deref());
         lines.extend(missing.map(|missing| format!("  note: {missing}")));
         lines.extend(Config::note_on_line(&line.to_string()).map(|note| format!("  note: {note}")));
+        if let (Line::Step(step), None) = (line, &refusal) {
+            lines.extend(self.outcome_on_redis(step).map(|text| format!("  {}", sanitize(&text))));
+        }
         Output { lines, refusal }
+    }
+
+    /// The line about the Redis that follows a design, after a `step` that can have an outcome.
+    fn outcome_on_redis(&mut self, step: &Step) -> Option<String> {
+        Twin::sync(&mut self.twin, &self.session);
+        match step {
+            Step::Design(designs) => disclaimer(*designs).map(|it| it.message().english()),
+            Step::Command { .. } | Step::Run(_) | Step::RunUntil { .. } => {
+                Some(Outcomes::of(&self.session, self.twin.as_ref()?).line().english())
+            }
+            _ => None,
+        }
     }
 
     /// Formats the events from trace position `from` on. A terminal gets only the moments.

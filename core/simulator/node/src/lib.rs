@@ -58,10 +58,10 @@ pub use io::{CausedEffect, Effect, Effects, Input, Packet, Service};
 pub use promotion::{RejectedCommand, Rejection, promotion_candidates, rejected_commands};
 pub use sentinel::{Ineligibility, MonitoredMaster, PromotionCandidate};
 pub use server::{
-    Announcement, BrokenRule, BusRules, CommandRules, ConfError, Config, DiskError, Endpoint,
-    FailoverRules, FailureScope, Fsync, Gauges, Hardware, LinkPhase, LoadedDataset, Profile,
-    Progress, PubsubRouting, QuorumCheck, ReplicaBuffer, SettingGroup, Switch, UnknownVersion,
-    Version, WorkStatus, process_id,
+    Announcement, BrokenRule, BusRules, CommandRules, ConfError, Config, Design, Designs,
+    DiskError, Endpoint, FailoverRules, FailureScope, Fsync, Gauges, Hardware, LinkPhase,
+    LoadedDataset, Profile, Progress, PubsubRouting, QuorumCheck, ReplicaBuffer, SettingGroup,
+    Switch, UnknownVersion, Version, WorkStatus, process_id,
 };
 
 /// The parameters for starting a node.
@@ -146,6 +146,14 @@ impl Node {
     pub fn inherit_sentinel_state(&mut self, last: &Node) {
         if let Some(sentinel) = last.sentinel.as_deref() {
             self.sentinel = Some(Box::new(sentinel.restarted(self.server.now_ms())));
+        }
+    }
+
+    /// Replaces the rules of the running process by `designs`.
+    pub fn set_designs(&mut self, designs: Designs) {
+        self.server.set_designs(designs);
+        if let Some(cluster) = &mut self.cluster {
+            cluster.on_new_designs();
         }
     }
 

@@ -40,6 +40,8 @@ pub struct Hosts {
     names: Arc<BTreeMap<String, Ipv4Addr>>,
     /// Whether there is more than one machine. If not, every name leads to it.
     has_machines: bool,
+    /// Whether a client follows ASK without ASKING, as under the design `no-asking`.
+    pub(crate) omits_asking: bool,
 }
 
 /// Returns the IP and the client port of an address.

@@ -48,4 +48,4 @@ pub use external::{ExternalInput, ExternalOutput};
 pub use session::Session;
 pub use trace::{Level, Trace};
 pub use wait::{PendingStep, StepWait, WaitOutcome};
-pub use world::World;
+pub use world::{DesignHistory, World};

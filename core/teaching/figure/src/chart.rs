@@ -50,7 +50,7 @@ pub fn draw(
             totals: along_slider
                 .map(|run| run.session().world().requests().sales().total())
                 .collect(),
-            day: run.views().1.shop.unwrap_or_default().chart,
+            day: run.views().scene.shop.unwrap_or_default().chart,
             marks: marks(run),
             note: run.note().unwrap_or_default(),
         });

@@ -1,6 +1,8 @@
-//! Tests a figure: plays every position, and checks its `expect:` lines.
+//! Tests a figure: plays every position, and checks its `expect:` and `promise:` lines.
 
 use hashslot_lesson::format::TaskCondition;
+use hashslot_lesson::judge::scripted::ScriptedRun;
+use hashslot_sim::session::Twin;
 
 use crate::run::{Run, Runner};
 use crate::{FigureError, LiveFigure};
@@ -31,18 +33,33 @@ impl LiveFigure {
             return Err(FigureError::new(0, "this figure has no customers to count", help));
         }
 
-        let mut expectations = run.script.expectations.iter();
-        let Some((line, unmet)) = expectations.find(|(_, one)| !run.played.holds(one)) else {
-            return Ok(());
-        };
-        let last_line = run.played.steps().last().and_then(|(done, _)| done.printed.last());
-        let help = match (unmet, last_line) {
-            (TaskCondition::Count(wanted), _) => {
-                format!("the run has {}", run.played.measure(wanted.measure))
+        check_conditions(&run.played, &run.script.expectations, "this expectation is false")?;
+        match Twin::of(run.session()) {
+            Some(twin) => {
+                let redis = ScriptedRun::of_twin(&twin, run.played.first_replicas().to_vec());
+                check_conditions(&redis, &run.script.promises, "this is false on Redis")
             }
-            (_, Some(line)) => format!("the last step prints `{line}`"),
-            _ => "correct this line, and the prose that relies on it".to_owned(),
-        };
-        Err(FigureError::new(*line, "this expectation is false", help))
+            None => Ok(()),
+        }
     }
+}
+
+fn check_conditions(
+    played: &ScriptedRun,
+    conditions: &[(usize, TaskCondition)],
+    message: &str,
+) -> Result<(), FigureError> {
+    let Some((line, unmet)) = conditions.iter().find(|(_, one)| !played.holds(one)) else {
+        return Ok(());
+    };
+
+    let last_line = played.steps().last().and_then(|(done, _)| done.printed.last());
+    let help = match (unmet, last_line) {
+        (TaskCondition::Count(wanted), _) => {
+            format!("the run has {}", played.measure(wanted.measure))
+        }
+        (_, Some(line)) => format!("the last step prints `{line}`"),
+        _ => "correct this line, and the prose that relies on it".to_owned(),
+    };
+    Err(FigureError::new(*line, message, help))
 }

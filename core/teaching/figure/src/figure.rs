@@ -28,6 +28,12 @@ pub struct LiveFigure {
     pub(crate) notes: Vec<(Template, String)>,
     #[serde(skip)]
     pub(crate) expectations: Vec<Template>,
+    /// The conditions that hold on the Redis beside a design.
+    #[serde(skip)]
+    pub(crate) promises: Vec<Template>,
+    /// The step that begins the experiment, if the figure shows a design beside Redis.
+    #[serde(default)]
+    pub(crate) design: Option<Template>,
 }
 
 /// How time passes in a figure.

@@ -14,6 +14,7 @@
 
 mod chart;
 mod check;
+mod experiment;
 mod figure;
 mod panel;
 mod player;

@@ -9,6 +9,7 @@ use hashslot_stage::geometry::Size;
 use hashslot_stage::{EstimatedWidths, MeshPicture};
 use hashslot_view::mesh::{Mesh, MessageId};
 
+use crate::experiment::Experiment;
 use crate::run::{Run, Runner};
 use crate::{Clock, FigureError, LiveFigure, chart, stage};
 
@@ -58,6 +59,7 @@ pub struct FigurePlayer {
     /// The time since the last click, or since a repeating figure reached its end.
     idle: SimDuration,
     opened: Option<MessageId>,
+    experiment: Experiment,
 }
 
 impl FigurePlayer {
@@ -72,7 +74,8 @@ impl FigurePlayer {
         let current = runner.play(figure.script(&position)?)?;
         let runs = BTreeMap::from([(position.clone(), current.clone())]);
         let idle = SimDuration::ZERO;
-        Ok(FigurePlayer { figure, runner, runs, position, current, idle, opened: None })
+        let (opened, experiment) = (None, Experiment::default());
+        Ok(FigurePlayer { figure, runner, runs, position, current, idle, opened, experiment })
     }
 
     /// Sets the controls, and shows the moment after the last step.
@@ -82,6 +85,7 @@ impl FigurePlayer {
         self.position = position;
         self.idle = SimDuration::ZERO;
         self.opened = None;
+        self.experiment = Experiment::default();
         Ok(())
     }
 
@@ -167,6 +171,10 @@ impl FigurePlayer {
         }
 
         let run = &self.current;
+        if let Some(frame) = self.experiment.frame(&self.figure, run, width, locale) {
+            return Ok(frame);
+        }
+
         let sentence = run.note().unwrap_or_else(|| self.figure.caption.clone());
         let has_mesh = run.script.lesson.layers().has(Layer::Mesh);
         let mesh = has_mesh.then(|| Mesh::of(run.session(), &run.index, self.opened)).flatten();

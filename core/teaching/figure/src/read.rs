@@ -8,9 +8,9 @@ use crate::chart::counted;
 use crate::figure::Template;
 use crate::{Clock, Control, ControlKind, FigureError, LiveFigure, Value};
 
-const KEYS: [&str; 16] = [
+const KEYS: [&str; 18] = [
     "name", "cluster", "layers", "follow", "names", "slider", "choice", "field", "compare",
-    "setup", "steps", "clock", "tools", "count", "note", "expect",
+    "setup", "steps", "clock", "tools", "count", "note", "expect", "design", "promise",
 ];
 /// Every position is simulated when the figure is tested, and in a reader's browser.
 const POSITIONS_MAX: usize = 32;
@@ -69,6 +69,10 @@ impl LiveFigure {
                 let text = format!("{key}: {value}");
                 self.front.push(Template { line, guards: Vec::new(), text });
             }
+            "design" => {
+                let text = format!("design {value}");
+                self.design = Some(Template { line, guards: Vec::new(), text });
+            }
             "slider" => self.add_control(ControlKind::Slider, value, line)?,
             "choice" => self.add_control(ControlKind::Choice, value, line)?,
             "field" => self.add_control(ControlKind::Field, value, line)?,
@@ -89,8 +93,10 @@ impl LiveFigure {
                     return Err(wrong("write one or two of: sold, turned away, unconfirmed, lost"));
                 }
             }
-            "setup" | "steps" | "note" | "expect" if value.is_empty() => {}
-            "setup" | "steps" | "note" | "expect" => self.read_item(key, value, line)?,
+            "setup" | "steps" | "note" | "expect" | "promise" if value.is_empty() => {}
+            "setup" | "steps" | "note" | "expect" | "promise" => {
+                self.read_item(key, value, line)?
+            }
             _ => {
                 let help = match nearest(key, KEYS) {
                     Some(near) => format!("did you mean `{near}:`?"),
@@ -138,6 +144,7 @@ impl LiveFigure {
             ("setup", _) => self.setup.push(self.template(text, line)?),
             ("steps", _) => self.steps.push(self.template(text, line)?),
             ("expect", _) => self.expectations.push(self.template(text, line)?),
+            ("promise", _) => self.promises.push(self.template(text, line)?),
             ("note", _) => {
                 let (condition, sentence) = halves(text).unwrap_or(("", text));
                 self.notes.push((self.template(condition, line)?, sentence.to_owned()));
@@ -205,6 +212,12 @@ impl LiveFigure {
         }
         if is_chart && (count(ControlKind::Slider) != 1 || self.clock != Clock::Waits) {
             return wrong("cannot be a chart", "`count:` needs one slider, and no `clock:`");
+        }
+        if self.design.is_some() && is_chart {
+            return wrong("cannot be a chart", "`design:` draws two clusters: leave `count:` out");
+        }
+        if self.design.is_none() && !self.promises.is_empty() {
+            return wrong("has a promise, but no design", "add a line such as `design: no-vote`");
         }
         if self.has_tools && self.clock != Clock::Runs {
             return wrong("has tools, but no time passes", "add `clock: runs`");

@@ -6,10 +6,11 @@ use hashslot_lesson::setup_of;
 use hashslot_sim::session::Budget;
 use hashslot_sim::step::Step;
 use hashslot_sim::{Level, Session};
-use hashslot_view::scene::{Scene, scene};
-use hashslot_view::{Milestone, Milestones, Stage};
+use hashslot_view::scene::scene;
+use hashslot_view::{Milestone, Milestones};
 
 use crate::script::lesson_source;
+use crate::stage::Views;
 use crate::{FigureError, Script};
 
 /// The longest simulated time of a script.
@@ -94,13 +95,13 @@ impl Run {
     }
 
     /// The views of the session's present.
-    pub fn views(&self) -> (Stage, Scene) {
+    pub fn views(&self) -> Views<'_> {
         let session = self.session();
         let stage = hashslot_view::stage(session.world());
         let follow = &self.script.lesson.front.staging.follow;
         let run = (session.world(), session.trace());
         let scene = scene(run, &self.index, &stage, self.shown_events(), follow);
-        (stage, scene)
+        Views { world: session.world(), stage, scene }
     }
 
     /// The number of events up to the one to show. A wait that ends at a FAIL or a promotion shows

@@ -3,7 +3,7 @@
 use hashslot_base::quote_arg;
 use hashslot_lesson::format::{FrontMatter, Lesson, Measure, TaskCondition};
 use hashslot_lesson::judge::scripted::{parse_condition, parse_measure};
-use hashslot_lesson::setup_of;
+use hashslot_lesson::{STEP_GAP, setup_of};
 use hashslot_sim::step::{Line, Step};
 
 use crate::figure::Template;
@@ -26,6 +26,7 @@ pub struct Script {
     pub(crate) front_matter: String,
     pub(crate) notes: Vec<Note>,
     pub(crate) expectations: Vec<(usize, TaskCondition)>,
+    pub(crate) promises: Vec<(usize, TaskCondition)>,
 }
 
 /// A sentence, and the conditions under which it is true.
@@ -46,6 +47,11 @@ impl LiveFigure {
     pub fn script(&self, position: &[String]) -> Result<Script, FigureError> {
         let mut steps = self.steps_of(&self.setup, position)?;
         let setup_count = steps.len();
+        if let Some(design) = &self.design {
+            // The twin forks at the instant of the design, so the steps must come later.
+            steps.extend(self.steps_of(std::slice::from_ref(design), position)?);
+            steps.push((design.line, Step::Run(STEP_GAP)));
+        }
         steps.extend(self.steps_of(&self.steps, position)?);
 
         let front_matter = self.front_matter(position);
@@ -60,13 +66,23 @@ impl LiveFigure {
             }
         }
 
-        let mut expectations = Vec::new();
-        for template in &self.expectations {
+        let expectations = self.conditions_of(&self.expectations, position)?;
+        let promises = self.conditions_of(&self.promises, position)?;
+        Ok(Script { lesson, setup_count, steps, front_matter, notes, expectations, promises })
+    }
+
+    fn conditions_of(
+        &self,
+        templates: &[Template],
+        position: &[String],
+    ) -> Result<Vec<(usize, TaskCondition)>, FigureError> {
+        let mut all = Vec::new();
+        for template in templates {
             let text = self.fill(template, position).unwrap_or_default();
-            let all = conditions(&text, template.line)?.into_iter();
-            expectations.extend(all.map(|condition| (template.line, condition)));
+            let own = conditions(&text, template.line)?.into_iter();
+            all.extend(own.map(|condition| (template.line, condition)));
         }
-        Ok(Script { lesson, setup_count, steps, front_matter, notes, expectations })
+        Ok(all)
     }
 
     /// Replaces the variables of a line; `None` if it does not apply to `position`.

@@ -1,8 +1,10 @@
 //! Draws a run as the stage of a level, with its large cards and plain words.
 
 use hashslot_base::{Layer, Layers, Slot, slot_of_key};
+use hashslot_lesson::format::Lesson;
 use hashslot_message::{Locale, message};
 use hashslot_sim::World;
+use hashslot_stage::geometry::Size;
 use hashslot_stage::{
     Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, LevelOverlay, Picture, Snapshot,
     Sources, failover_sentence, visible_messages,
@@ -16,6 +18,13 @@ use crate::{Clock, Frame, LiveFigure, Width};
 /// With more keys than this, the bar of slots has no dots.
 const DOTS_MAX: usize = 100;
 
+/// A cluster at one instant.
+pub struct Views<'a> {
+    pub world: &'a World,
+    pub stage: Stage,
+    pub scene: Scene,
+}
+
 /// `note` is the sentence, unless the reader has caused a failover that is still under way.
 pub fn frame(
     figure: &LiveFigure,
@@ -24,15 +33,44 @@ pub fn frame(
     width: Width,
     locale: &dyn Locale,
 ) -> Frame {
-    let lesson = &run.script.lesson;
+    let (lesson, views) = (&run.script.lesson, run.views());
+    let layers = lesson.layers();
+    let head = match layers.has(Layer::Shop) {
+        true => 150.0,
+        false if layers.has(Layer::Clients) => 70.0,
+        false => 0.0,
+    };
+    let is_pair = views.stage.nodes.len() == 2;
+    let size = match lesson.front.cluster.replicas {
+        _ if figure.has_tools => width.size(610.0, 400.0),
+        _ if layers.has(Layer::Replication) && is_pair => width.size(430.0, 340.0),
+        _ if layers.has(Layer::Replication) => width.size(400.0 + head, 310.0 + head),
+        1.. if layers.has(Layer::Opinions) => width.size(410.0 + head, 350.0 + head),
+        0 => width.size(420.0, 360.0),
+        _ => width.size(440.0, 400.0),
+    };
+
+    let failover = failover_sentence(&views.stage, &views.scene).filter(|_| figure.has_tools);
+    let sentence = failover.map_or(note, |sentence| sentence.render(locale));
+    Frame { svg: drawing(figure, lesson, views, size, locale).into_svg(), sentence }
+}
+
+/// Draws one cluster of `figure`, whose script is `lesson`.
+pub fn drawing(
+    figure: &LiveFigure,
+    lesson: &Lesson,
+    Views { world, mut stage, mut scene }: Views,
+    size: Size,
+    locale: &dyn Locale,
+) -> Drawing {
     // If the reader can stop a node, the arrows of FAIL and of the vote show what follows.
     let layers: Layers =
         lesson.layers().iter().chain(figure.has_tools.then_some(Layer::Messages)).collect();
-    let (mut stage, mut scene) = run.views();
-    simplify(&mut stage, &mut scene, width);
+    let is_narrow = size.width < Width::Wide.size(0.0, 0.0).width;
+    simplify(&mut stage, &mut scene, if is_narrow { Width::Narrow } else { Width::Wide });
 
     let has_dots = layers.has(Layer::Keys) && !layers.has(Layer::Shop);
-    let key_slots = if has_dots { key_slots(run.session().world()) } else { Vec::new() };
+    let key_slots = if has_dots { key_slots(world) } else { Vec::new() };
     let first_port = stage.nodes.first().map_or(0, |node| node.port);
     let snapshot = Snapshot {
         stage: &stage,
@@ -43,26 +81,14 @@ pub fn frame(
         key_slots: &key_slots,
     };
 
-    let head = match layers.has(Layer::Shop) {
-        true => 150.0,
-        false if layers.has(Layer::Clients) => 70.0,
-        false => 0.0,
-    };
-    let size = match lesson.front.cluster.replicas {
-        _ if figure.has_tools => width.size(610.0, 400.0),
-        _ if layers.has(Layer::Replication) && stage.nodes.len() == 2 => width.size(430.0, 340.0),
-        _ if layers.has(Layer::Replication) => width.size(400.0 + head, 310.0 + head),
-        1.. if layers.has(Layer::Opinions) => width.size(410.0 + head, 350.0 + head),
-        0 => width.size(420.0, 360.0),
-        _ => width.size(440.0, 400.0),
-    };
+    let is_side = figure.design.is_some();
     let needs =
         LessonNeeds { is_level: true, has_failover: figure.has_tools, ..LessonNeeds::of(lesson) };
     let plan = LayoutPlan::of(&snapshot, &lesson.front.cluster, needs, layers);
-    let layout = plan.layout(size);
+    let layout = if is_side { plan.for_side() } else { plan }.layout(size);
 
     let invitations = if figure.has_tools { invitations(&stage) } else { Vec::new() };
-    let overlay = LevelOverlay { invitations, ..LevelOverlay::default() };
+    let overlay = LevelOverlay { invitations, shows_witnesses: is_side, ..LevelOverlay::default() };
     let staging = (&lesson.front.staging, layers);
     let sources = Sources {
         messages: &visible_messages(&scene, layers),
@@ -72,10 +98,7 @@ pub fn frame(
     };
 
     let view_box = format!("0 0 {} {}", size.width, size.height);
-    let drawing = Drawing { view_box, ..Picture::of(&sources).draw(&sources) };
-    let failover = failover_sentence(&stage, &scene).filter(|_| figure.has_tools);
-    let sentence = failover.map_or(note, |sentence| sentence.render(locale));
-    Frame { svg: drawing.into_svg(), sentence }
+    Drawing { view_box, ..Picture::of(&sources).draw(&sources) }
 }
 
 /// Leaves out what would distract from a figure's one idea.

@@ -48,8 +48,9 @@ pub const BUILTIN_INCIDENTS: &[BuiltinLesson] = &index::<{ INCIDENTS.len() }>(IN
 /// The built-in workshops. They are played like levels, but have no number and no stars.
 pub const BUILTIN_WORKSHOPS: &[BuiltinLesson] = &index::<{ WORKSHOPS.len() }>(WORKSHOPS);
 
-/// The lessons whose text is translated: those to which the levels link.
-const TRANSLATED: [&str; 11] = [
+/// The lessons whose text is translated: the chapters, and those to which the levels link.
+const TRANSLATED: [&str; 12] = [
+    "is-it-really-dead",
     "hash-slots",
     "redirects",
     "replication",

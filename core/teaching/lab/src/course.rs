@@ -22,6 +22,7 @@ pub const CHAPTERS: &[Chapter] = &[
         lessons: &[
             "replication",
             "gossip",
+            "is-it-really-dead",
             "failure-detection",
             "a-master-dies",
             "planned-failover",

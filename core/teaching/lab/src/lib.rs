@@ -25,6 +25,8 @@ pub mod class;
 pub mod compat;
 mod course;
 mod escaped_reply;
+#[doc(hidden)]
+pub mod experiment;
 pub mod hand_in;
 pub mod level;
 #[doc(hidden)]

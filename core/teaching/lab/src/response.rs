@@ -20,6 +20,7 @@ use hashslot_view::{
 use serde::{Deserialize, Serialize};
 
 use crate::authoring::RecordedStep;
+use crate::experiment::ExperimentState;
 use crate::level::LevelState;
 use crate::presentation::Turn;
 use crate::sandbox::{RedisCliState, SandboxState};
@@ -258,11 +259,15 @@ pub struct ViewState {
     #[doc(hidden)]
     #[serde(skip)]
     pub sequence: Option<Sequence>,
+    /// The experiment that the picture shows, if any.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub experiment: Option<ExperimentState>,
 }
 
 binary_fields!(
     ViewState: client_actors, refusal, output_format, node_ids, turn, replay_from, is_dead_end,
-    sequence
+    sequence, experiment
 );
 
 impl ViewState {

@@ -65,7 +65,11 @@ pub fn build(
         output_format: Format::Plain,
         node_ids: node_ids(world),
         incident: player.incident(),
-        violation: world.violations().first().map(ToString::to_string),
+        violation: world
+            .violations()
+            .first()
+            .filter(|_| world.is_faithful())
+            .map(ToString::to_string),
         elapsed,
         present: session.ends_at().since(origin),
         is_present: is_present(session, place),
@@ -98,6 +102,7 @@ pub fn build(
         replay_from: None,
         is_dead_end: false,
         sequence: None,
+        experiment: None,
     }
 }
 

@@ -98,8 +98,8 @@ pub(crate) fn execute_with(
     let (from, known) = (session.position(), session.world().violations().len());
     apply(session, step);
     let mut lines = printed(session.world(), session.trace(), from);
-    // Print new invariant violations as bugs, unless the lesson disables a Redis rule on purpose.
-    if session.setup().profile.broken.is_none() {
+    // Print new invariant violations as bugs, unless a rule of Redis was replaced on purpose.
+    if session.world().is_faithful() {
         let new = session.world().violations().iter().skip(known);
         lines.extend(new.map(|violation| format!("(bug) {violation}")));
     }

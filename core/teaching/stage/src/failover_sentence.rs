@@ -1,6 +1,7 @@
 //! The sentence about a failover that is under way, in the words of the levels.
 
 use hashslot_message::{Arg, Message, message, plural};
+use hashslot_node::Design;
 use hashslot_view::scene::{Candidacy, Scene};
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, Stage};
 
@@ -54,7 +55,19 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
         other.role == RoleOnStage::Replica { of: Some(master.port) }
             && other.truth != ProcessStatus::Gone
     };
+    let designs = scene.designs;
     Some(match Detection::of(stage, scene, master)? {
+        _ if !stage.nodes.iter().any(can_take_over) && !designs.is_redis() => {
+            message!("{node} does not answer, and no replica can take over.", node)
+        }
+        _ if designs.has(Design::DecidesAlone) => {
+            message!("{node} does not answer. Its replica will not wait for long.", node)
+        }
+        Detection::Flagged { .. }
+            if designs.has(Design::CountsTheLiving) || !designs.has_votes() =>
+        {
+            message!("{node} does not answer. The other masters compare what they hear.", node)
+        }
         Detection::Silent { timeout, .. } => {
             let time = duration(timeout);
             message!("{node} does not answer. The others give it {time}.", node, time)

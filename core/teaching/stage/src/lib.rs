@@ -49,7 +49,9 @@ mod text;
 mod units;
 
 pub use cover::Cover;
-pub use draw::{Drawing, Lane, NodeCard, Picture, placement_panel, shapes, visible_messages};
+pub use draw::{
+    Drawing, Lane, NodeCard, Picture, Sides, placement_panel, shapes, visible_messages,
+};
 pub use failover_sentence::failover_sentence;
 pub use figure::Figure;
 pub use layout::{

@@ -33,6 +33,8 @@ pub struct LevelOverlay {
     pub hides_slots: bool,
     /// Whether time stands still until the learner's next move.
     pub is_waiting: bool,
+    /// Whether each card says what its node hears, as in an experiment.
+    pub shows_witnesses: bool,
     /// The "click here" prompts shown on node cards, at most one per node.
     pub invitations: Vec<Invitation>,
 }

@@ -10,6 +10,7 @@ mod beliefs;
 pub mod clients;
 mod compat;
 mod description;
+pub mod designs;
 pub mod diagram;
 mod events;
 mod explain;

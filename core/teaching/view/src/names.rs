@@ -6,10 +6,11 @@ use std::collections::BTreeMap;
 
 use hashslot_base::{ActorId, Addr, NodeId, Time};
 use hashslot_message::{Arg, ToArg, message};
-use hashslot_sim::World;
+use hashslot_node::Designs;
 use hashslot_sim::client::Endpoint;
 use hashslot_sim::directory::{Directory, endpoint_of};
 use hashslot_sim::step::{ClientName, Port};
+use hashslot_sim::{DesignHistory, World};
 
 use crate::Actor;
 
@@ -20,12 +21,14 @@ pub struct Names {
     typed: BTreeMap<ActorId, Actor>,
     ids: BTreeMap<NodeId, ActorId>,
     directory: Directory,
+    designs: DesignHistory,
 }
 
 impl Names {
     /// Collects the names of all current and former actors of `world`.
     pub fn of(world: &World) -> Names {
-        let mut names = Names { directory: world.directory().clone(), ..Names::default() };
+        let (directory, designs) = (world.directory().clone(), world.design_history().clone());
+        let mut names = Names { directory, designs, ..Names::default() };
         for actor in world.actors() {
             names.add_actor(actor, world.name(actor));
         }
@@ -51,6 +54,11 @@ impl Names {
             names.add_id(server.node.known_as(), actor);
         }
         names
+    }
+
+    /// The designs that were in force at `time`, which decide how an event of then is worded.
+    pub fn designs_at(&self, time: Time) -> Designs {
+        self.designs.at(time)
     }
 
     /// Registers the display name of `actor`.

@@ -1,9 +1,11 @@
 //! Plays lessons in the lab, and draws what it shows on the pure stage, as the page does.
 
 use hashslot_core::base::Layer;
+use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::sim::Session;
+use hashslot_lesson::Pause;
 use hashslot_lesson::format::{Block, Lesson, Predict};
 use hashslot_message::English;
 use hashslot_stage::geometry::{Rect, Size};
@@ -50,6 +52,17 @@ impl Viewer {
         viewer
     }
 
+    /// Opens this lab's link in another one.
+    pub fn reopened(&mut self) -> Viewer {
+        let ResponseKind::Link { text: source } = answer(&mut self.lab, RequestKind::Link) else {
+            panic!()
+        };
+        let mut lab = Lab::new();
+        let shown =
+            state_in(answer(&mut lab, RequestKind::OpenText { file: String::new(), source }));
+        Viewer { lab, lesson: self.lesson.clone(), shown }
+    }
+
     pub fn ask(&mut self, request: RequestKind) {
         self.shown = state_in(answer(&mut self.lab, request));
     }
@@ -81,6 +94,8 @@ impl Viewer {
             }
             let next = match self.shown.lesson.ask {
                 RunnerRequest::Done => return,
+                _ if self.shown.lesson.pause == Pause::Away => RequestKind::BackToLesson,
+                RunnerRequest::Task { .. } => RequestKind::Level(LevelRequest::Skip),
                 RunnerRequest::Predict { block } => {
                     let Block::Predict(predict) = self.lesson.blocks[block].clone() else {
                         unreachable!()

@@ -1,7 +1,7 @@
 //! The caption and the picture agree at every moment: of every lesson, and of random runs.
 
 mod covers;
-mod drawn;
+pub mod drawn;
 mod framing;
 mod topics;
 

@@ -7,6 +7,7 @@ use hashslot_lab::sandbox::SandboxState;
 use yew::prelude::*;
 
 use super::queue::{Job, use_queue};
+use super::rules::RuleSwitches;
 use crate::browser::locale::t;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Form, Sheet};
@@ -36,16 +37,30 @@ pub fn SandboxColumn(props: &Props) -> Html {
     let client = use_lab_client();
     let (queue, is_waiting) = use_queue(&props.shown);
     let shown = &*props.shown;
+
+    // A link to a run under a design opens with its switches.
+    let has_rules = use_state_eq(|| !shown.scene.designs.is_redis());
+    let shows_rules = *has_rules && Nodes(shown).is_cluster();
+    let on_rules = move |_: MouseEvent| has_rules.set(!shows_rules);
+
     let Some(sandbox) = &shown.sandbox else { return Html::default() };
     let undo = sandbox.undo_time().map(|elapsed| Click::Look(RequestKind::Seek { elapsed }));
     html! {
         <main class="lesson sandbox" aria-label={t!("Sandbox")} tabindex="-1">
             <header>
                 <h2>{ t!("Sandbox") }</h2>
+                if Nodes(shown).is_cluster() {
+                    <button id="show-rules" type="button" aria-expanded={shows_rules.to_string()}
+                        onclick={on_rules}>{ t!("Rules") }</button>
+                }
                 { button(&client, "undo", t!("Undo"), undo) }
                 { button(&client, "new", t!("New ..."), Some(open(Form::New))) }
             </header>
-            <p class="dim" id="next-step">{ advice(Nodes(shown), sandbox, is_waiting) }</p>
+            if shows_rules {
+                <RuleSwitches designs={shown.scene.designs} />
+            } else {
+                <p class="dim" id="next-step">{ advice(Nodes(shown), sandbox, is_waiting) }</p>
+            }
             <div class="actions">{ actions(shown, sandbox, &queue, &client) }</div>
             { status(shown, sandbox, &client) }
         </main>

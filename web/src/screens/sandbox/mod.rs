@@ -4,6 +4,7 @@ mod column;
 mod form;
 mod questions;
 mod queue;
+mod rules;
 
 pub use column::SandboxColumn;
 pub use form::FormSheet;

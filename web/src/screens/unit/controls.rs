@@ -110,6 +110,7 @@ pub fn menu_label(gesture: Gesture) -> Option<String> {
         Gesture::Stop => t!("Stop"),
         Gesture::Start => t!(context "node": "Start"),
         Gesture::CutLink => t!("Cut the link"),
+        Gesture::CutBetween => t!("Cut a link"),
         Gesture::CutOff => t!("Cut off from all"),
         Gesture::MoveKey => t!("Move a key"),
         Gesture::HandOver => t!("Hand the slot over"),

@@ -32,6 +32,10 @@ pub fn of(play: Play) -> Option<Item> {
         (Gesture::Drain, _) => item(message!("Give all slots away")).or(message!("Choose")),
         (Gesture::Remove, _) => item(message!("Remove from the cluster")).or(message!("Choose")),
         (Gesture::CutLink, _) => item(message!("Cut the link")).or(message!("Cut")),
+        (Gesture::CutBetween, Object::Peer(peer)) => {
+            item(message!("Cut the link to {peer}", peer = Arg::Node(peer.number())))
+                .or(message!("Cut"))
+        }
         (Gesture::CutOff, _) => item(message!("Cut off from all")).or(message!("Cut")).common(),
         (Gesture::MoveKey, Object::Key(key)) => {
             item(message!("Move {key}", key)).or(message!("Move")).by("MIGRATE").common()

@@ -89,7 +89,9 @@ struct NodeProps {
 /// The card of a node. As a component, it is drawn again only when it changes.
 #[component]
 fn Node(NodeProps { card, on_open }: &NodeProps) -> Html {
-    let (port, on_open) = (card.port, on_open.clone().unwrap_or_default());
+    let (port, Some(on_open)) = (card.port, on_open.clone()) else {
+        return Handlers::default().tag(card.image(&BrowserFonts)).into();
+    };
     let on_click = on_open.reform(move |event: MouseEvent| {
         let target = event.target_dyn_into::<web_sys::Element>();
         match target.and_then(|target| target.closest(".tone-call").ok()?) {

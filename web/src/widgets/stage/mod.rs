@@ -3,6 +3,7 @@
 //! The crate `hashslot_stage` lays out and draws the picture; `markup` turns it into Yew nodes.
 
 mod canvas;
+mod experiment;
 mod fonts;
 mod gesture_items;
 mod goal_items;
@@ -13,6 +14,7 @@ mod menu;
 mod menu_items;
 mod menus;
 mod mesh;
+mod mirror;
 mod node_drag;
 mod node_facts;
 mod offers;
@@ -37,14 +39,14 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use gloo::utils::window;
-use hashslot_base::{Layer, Layers, Slot};
+use hashslot_base::{Layer, Layers, SimDuration, Slot};
 use hashslot_lesson::format::Gesture;
 use hashslot_lesson::format::{Block, Framing, LookTarget, Predict};
 pub use hashslot_stage::duration;
 use hashslot_stage::{
     Cover, Layout, LayoutPlan, Picture, RealNode, Snapshot, Sources, StageSetup, visible_messages,
 };
-use hashslot_view::scene;
+use hashslot_view::scene::{self, Scene};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -55,6 +57,7 @@ use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState, moves};
 use crate::widgets::dock::moment;
 use canvas::{Animator, Canvas};
+pub use experiment::ExperimentPanel;
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
 pub use measure::{focus, use_size};
@@ -72,7 +75,7 @@ use toolbar::Toolbar;
 pub use toolbar::layer_button;
 use tools::Tools;
 
-#[derive(Properties, PartialEq)]
+#[derive(Clone, Properties, PartialEq)]
 pub struct Props {
     pub shown: Option<Rc<ViewState>>,
     pub lesson: Option<Arc<Lesson>>,
@@ -108,7 +111,8 @@ pub fn StagePanel(props: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
     let is_projected = props.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
-    let (size, zoom) = projection::of(use_size(&root), is_projected);
+    let is_side = props.shown.as_deref().is_some_and(experiment::has_two_sides);
+    let (size, zoom) = projection::of(use_size(&root), is_projected, is_side);
     let open = use_state_eq(|| None::<MenuKind>);
     let chosen = use_state_eq(|| None::<u16>);
     let is_splitting = use_state_eq(|| false);
@@ -128,7 +132,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
     let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_level()) {
-        _ if is_projected => false,
+        _ if is_projected || is_side => false,
         Some((shown, lesson)) => !is_challenge && survival::is_asked_for(lesson, shown),
         None => has_machines,
     };
@@ -145,9 +149,10 @@ pub fn StagePanel(props: &Props) -> Html {
     use_effect_with((file, actions, selected.setter()), |(.., selected)| selected.set(None));
     let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, *selected));
     let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
-        LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
+        let plan = LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes))
-            .with_survival_panel(has_verdict || has_machines && !is_challenge && !is_projected)
+            .with_survival_panel(has_verdict || has_machines && !is_challenge && !is_projected);
+        if shown.experiment.is_some() { plan.for_side() } else { plan }
     });
     let layout = use_memo(plan.zip(size), |inputs| {
         inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))
@@ -207,14 +212,14 @@ pub fn StagePanel(props: &Props) -> Html {
     }
     if *flowing.borrow() != picture.lanes() {
         flowing.replace(picture.lanes().to_vec());
-        start_customers(&sky, shown, &picture);
+        start_customers(&sky, &shown.scene, shown.passed, &picture);
     }
 
     let drawing = picture.draw(&sources);
     let handlers = Handlers { on_node: Some(on_node.clone()), ..Handlers::default() };
     // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
-    let can_mesh = offers.is_none() && mesh::is_possible(shown);
+    let can_mesh = offers.is_none() && !is_side && mesh::is_possible(shown);
     // A partition is drawn as a line between the columns.
     let has_curtain = cover.as_ref().is_some_and(|cover| cover.curtain.is_some());
     let is_mesh = can_mesh && layers.has(Layer::Mesh) && !*is_splitting && !has_curtain;
@@ -255,7 +260,7 @@ pub fn StagePanel(props: &Props) -> Html {
             if let Some(gesture) = props.taken {
                 <p class="taken" role="status">{ taken_text(gesture) }</p>
             }
-            if can_move_slots && !is_mesh && props.taken.is_none() {
+            if can_move_slots && !is_mesh && layout.bar.height() > 0.0 && props.taken.is_none() {
                 <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
                     {on_select} />
             }
@@ -367,10 +372,10 @@ fn start_sprites(
 }
 
 /// Sets the shop's latest requests in motion, unless the user prefers reduced motion.
-fn start_customers(sky: &Animator, shown: &ViewState, picture: &Picture) {
+fn start_customers(sky: &Animator, scene: &Scene, passed: Option<SimDuration>, picture: &Picture) {
     let lanes = if prefers_reduced_motion() { &[] } else { picture.lanes() };
-    let window = shown.scene.shop.as_ref().map(|shop| shop.window).unwrap_or_default();
-    sky.set_customers(lanes, window, shown.passed.is_some_and(|passed| passed <= window));
+    let window = scene.shop.as_ref().map(|shop| shop.window).unwrap_or_default();
+    sky.set_customers(lanes, window, passed.is_some_and(|passed| passed <= window));
 }
 
 fn prefers_reduced_motion() -> bool {

@@ -32,6 +32,7 @@ pub struct Offers {
     /// Whether nodes can be dragged onto machines.
     pub can_place: bool,
     pub hides_slots: bool,
+    shows_witnesses: bool,
 }
 
 impl Offers {
@@ -59,6 +60,7 @@ impl Offers {
             can_move_slots,
             last_slot,
             can_place: has(Gesture::Place),
+            shows_witnesses: lesson.has_experiments(),
             hides_slots: task.is_some_and(|task| task.hides_slots),
         })
     }
@@ -105,7 +107,8 @@ impl Offers {
         };
         let nodes = self.nodes.iter().filter(is_first);
         let invitations = nodes.filter_map(invitation).collect();
-        LevelOverlay { hides_slots: self.hides_slots, is_waiting: self.is_waiting, invitations }
+        let Offers { hides_slots, is_waiting, shows_witnesses, .. } = *self;
+        LevelOverlay { hides_slots, is_waiting, shows_witnesses, invitations }
     }
 }
 

@@ -9,9 +9,11 @@ use crate::lab::ViewState;
 const SMALLEST: Size = Size { width: 700.0, height: 330.0 };
 
 /// The size to lay out for a stage of `size`, and the factor by which it is then enlarged.
-pub fn of(size: Option<Size>, is_projected: bool) -> (Option<Size>, Option<f64>) {
+/// `is_side` says that it is one of two, which share the width.
+pub fn of(size: Option<Size>, is_projected: bool, is_side: bool) -> (Option<Size>, Option<f64>) {
     let Some(Size { width, height }) = size.filter(|_| is_projected) else { return (size, None) };
-    let zoom = (width / SMALLEST.width).min(height / SMALLEST.height).max(1.0);
+    let least_width = if is_side { SMALLEST.width / 2.0 } else { SMALLEST.width };
+    let zoom = (width / least_width).min(height / SMALLEST.height).max(1.0);
     let size = Size { width: (width / zoom).round(), height: (height / zoom).round() };
     (Some(size), Some(zoom))
 }

@@ -52,6 +52,11 @@ pub fn remark(shown: &ViewState, level: &LevelState) -> Html {
 pub fn caption(shown: &ViewState) -> Option<String> {
     let level = shown.level.as_ref()?;
 
+    let redis = shown.experiment.as_ref().and_then(|experiment| experiment.redis.as_ref());
+    if let Some(redis) = redis.filter(|_| shown.is_caught_up) {
+        return Some(render(&redis.verdict));
+    }
+
     // A failover that is under way or stuck says more than its last event, but less than a reply.
     let is_exchange = shown.scene.messages.iter().any(|sent| sent.kind == MessageKind::Command);
     if let Some(sentence) = failover_sentence(&shown.stage, &shown.scene).filter(|_| !is_exchange) {

@@ -24,7 +24,7 @@ use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::Body;
 use crate::io::fact::{Fact, FailCleared};
-use crate::server::{QuorumCheck, Server};
+use crate::server::{Design, QuorumCheck, Server};
 
 impl Cluster {
     /// Flags a node PFAIL if it has been silent for longer than node-timeout (rule 1). Called in
@@ -109,7 +109,9 @@ impl Cluster {
     /// slots.
     pub(super) fn can_report_failures(&self, index: PeerIdx, server: &Server) -> bool {
         let peer = &self.peers[index];
-        peer.is_master() && (peer.has_slots() || server.profile().empty_masters_judge)
+        peer.is_master()
+            && (peer.has_slots() || server.profile().empty_masters_judge)
+            && !server.follows(Design::DecidesAlone)
     }
 
     /// Promotes PFAIL to FAIL and broadcasts it if the quorum is reached

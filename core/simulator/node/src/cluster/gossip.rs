@@ -16,7 +16,7 @@ use super::bus_links::Link;
 use super::peers::{Flags, GossipCandidate, MYSELF, Peer, PeerCold, PeerIdx};
 use crate::io::bus_message::{self, Body, Gossip, Header, Health, Kind, Manual, Message};
 use crate::io::fact::Fact;
-use crate::server::Server;
+use crate::server::{Design, Server};
 
 /// How far in the future a gossiped pong time may lie, in ms.
 const FUTURE_TOLERANCE_MS: u64 = 500;
@@ -82,7 +82,9 @@ impl Cluster {
         let blank = Arc::get_mut(&mut message).expect("nobody else has a spare one");
         let mut gossip = std::mem::take(blank.gossip_mut());
         gossip.clear();
-        self.choose_gossip(&mut gossip, receiver, server);
+        if !server.follows(Design::NoGossip) {
+            self.choose_gossip(&mut gossip, receiver, server);
+        }
         blank.body = match kind {
             Kind::Ping => Body::Ping(gossip),
             Kind::Pong => Body::Pong(gossip),

@@ -33,7 +33,7 @@ use super::Cluster;
 use super::peers::{MYSELF, Open, PeerIdx};
 use crate::io::bus_message::Health;
 use crate::server::{
-    Asking, BrokenRule, Client, Invocation, PubsubRouting, Reads, Server, is_shard_pubsub,
+    Asking, BrokenRule, Client, Design, Invocation, PubsubRouting, Reads, Server, is_shard_pubsub,
 };
 
 const TRY_AGAIN: &str = "TRYAGAIN Multiple keys request during rehashing of slot";
@@ -81,6 +81,7 @@ impl Cluster {
         };
         if open.map_or(Ok(false), serves)?
             || owner == MYSELF
+            || self.is_master() && server.follows(Design::AnyMaster)
             || reads_here() && !writes(requests, server)
         {
             return Ok(());
@@ -183,15 +184,18 @@ impl Cluster {
         if let Open::MigratingTo(to) = open {
             return match (keys.len() - here, here) {
                 (0, _) => Ok(false),
+                _ if server.follows(Design::NoAsk) => Ok(false),
                 (_, 0) => {
                     let target = self.redirect_target(to, conn, server);
-                    Err(Reply::error(format!("ASK {slot} {target}")))
+                    let word = if server.follows(Design::MovedForAsk) { "MOVED" } else { "ASK" };
+                    Err(Reply::error(format!("{word} {slot} {target}")))
                 }
                 (_, _) => Err(Reply::error(TRY_AGAIN)),
             };
         }
         let is_asking = server.client(conn).is_some_and(|client| client.asking() == Asking::Yes);
-        if !is_asking && !command.flags.contains(Flags::ASKING) {
+        if !is_asking && !command.flags.contains(Flags::ASKING) && !server.follows(Design::NoAsking)
+        {
             return Ok(false);
         }
         if here < keys.len() && requests.iter().flat_map(Invocation::keys).any(|key| key != keys[0])

@@ -25,6 +25,8 @@
 //! An UPDATE that is about the receiver itself gives it the epoch, and the role of a master if it
 //! is a replica; its slots are discarded.
 
+use std::cmp::Ordering;
+
 use hashslot_base::{Slot, SlotSet};
 
 use super::Cluster;
@@ -32,7 +34,7 @@ use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::{Body, Header, Update};
 use crate::io::fact::{Fact, ReplicaReason, UpdateIgnored};
 use crate::io::notice::Notice;
-use crate::server::{BrokenRule, Server};
+use crate::server::{BrokenRule, Design, Server};
 
 impl Cluster {
     /// Processes the slots in a sender's header: applies valid claims, and answers stale ones with
@@ -61,11 +63,15 @@ impl Cluster {
 
     /// The first of the claimed slots whose owner has a greater config epoch than `epoch`, with
     /// that owner. Slots that their owner no longer claims are skipped.
-    pub(super) fn outdated_claim(&self, claimed: &SlotSet, epoch: u64) -> Option<(Slot, PeerIdx)> {
+    pub(super) fn outdated_claim(
+        &self,
+        claimed: &SlotSet,
+        epoch: u64,
+        server: &Server,
+    ) -> Option<(Slot, PeerIdx)> {
         claimed.iter().find_map(|slot| {
             let owner = self.slots.owner(slot).filter(|_| !self.slots.unclaimed.contains(slot))?;
-            let is_outdated = self.peers.cold(owner).config_epoch > epoch;
-            is_outdated.then_some((slot, owner))
+            self.compare_claim(epoch, owner, server).is_lt().then_some((slot, owner))
         })
     }
 
@@ -77,7 +83,9 @@ impl Cluster {
         server: &mut Server,
     ) {
         let disputed = header.slots.without(self.peers.cold(sender).slots());
-        let Some((_, owner)) = self.outdated_claim(&disputed, header.config_epoch) else { return };
+        let Some((_, owner)) = self.outdated_claim(&disputed, header.config_epoch, server) else {
+            return;
+        };
         let (about, to) = (self.peers[owner].id, self.peers[sender].id);
         let Some(link) = self.peers[sender].link else {
             // Redis logs that it sends an UPDATE even when there is no link.
@@ -172,7 +180,15 @@ impl Cluster {
         if owner == MYSELF && server.profile().breaks(BrokenRule::NeverYields) {
             return false;
         }
-        self.slots.unclaimed.contains(slot) || self.peers.cold(owner).config_epoch < epoch
+        self.slots.unclaimed.contains(slot) || self.compare_claim(epoch, owner, server).is_gt()
+    }
+
+    /// Compares a claim that has just arrived, with config epoch `epoch`, to that of `owner`.
+    fn compare_claim(&self, epoch: u64, owner: PeerIdx, server: &Server) -> Ordering {
+        if server.follows(Design::LastClaimWins) {
+            return Ordering::Greater;
+        }
+        epoch.cmp(&self.peers.cold(owner).config_epoch)
     }
 
     /// Emits one `SlotsMoved` per previous owner, with the number of slots and the first of them.

@@ -14,7 +14,7 @@ use super::Cluster;
 use super::peers::Flags;
 use crate::io::bus_message::Health;
 use crate::io::fact::{Fact, StateHeld, StateReason};
-use crate::server::Server;
+use crate::server::{Design, Server};
 
 /// The cluster state (ok or fail) in this node's view, with the size and timers that determine it.
 #[derive(Clone, Debug)]
@@ -23,6 +23,8 @@ pub struct HealthState {
     /// The number of masters with slots at the last evaluation (`cluster_size`); 1 before the
     /// first.
     pub(super) size: u64,
+    /// The number of masters of which a quorum is more than half. In Redis it equals `size`.
+    pub(super) electorate: u64,
     first_call_ms: Option<u64>,
     among_minority_ms: u64,
     delay_reason: Option<StateHeld>,
@@ -33,6 +35,7 @@ impl Default for HealthState {
         HealthState {
             health: Health::Fail,
             size: 1,
+            electorate: 1,
             first_call_ms: None,
             among_minority_ms: 0,
             delay_reason: None,
@@ -43,7 +46,12 @@ impl Default for HealthState {
 impl Cluster {
     /// The quorum: a majority of the masters with slots, failed ones included in the total.
     pub(super) fn majority(&self) -> u64 {
-        self.state.size / 2 + 1
+        self.state.electorate / 2 + 1
+    }
+
+    /// Has the next cron run evaluate the state by the new rules.
+    pub(crate) fn on_new_designs(&mut self) {
+        self.todo.update_state = true;
     }
 
     /// Whether this node is a master that has just started and does not serve yet (rule 1).
@@ -65,9 +73,11 @@ impl Cluster {
         }
         let (size, reachable) = self.count_masters();
         self.state.size = size;
+        self.state.electorate =
+            if server.follows(Design::CountsTheLiving) { reachable } else { size };
         let needs_coverage = server.config().require_full_coverage.is_on();
         let mut verdict = if needs_coverage { self.check_coverage() } else { Ok(()) };
-        if reachable < self.majority() {
+        if reachable < self.majority() && !server.follows(Design::MinorityServes) {
             verdict = Err(StateReason::Minority { reachable, size });
             self.state.among_minority_ms = now_ms;
         }

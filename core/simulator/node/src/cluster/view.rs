@@ -166,7 +166,7 @@ impl Cluster {
         Some(FailureEvidence {
             reporters: valid.map(|&(by, _)| self.peers[by].id).collect(),
             is_voter: self.can_report_failures(MYSELF, server),
-            masters: self.state.size,
+            masters: self.state.electorate,
         })
     }
 

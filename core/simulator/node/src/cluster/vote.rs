@@ -80,7 +80,7 @@ impl Cluster {
             let wait_ms = free_ms - server.now_ms();
             return Err(VoteRefused::VotedRecently { master: self.peers[master].id, wait_ms });
         }
-        match self.outdated_claim(&header.slots, header.config_epoch) {
+        match self.outdated_claim(&header.slots, header.config_epoch, server) {
             Some((slot, owner)) => {
                 let (owner, request) = (self.peers.cold(owner).config_epoch, header.config_epoch);
                 Err(VoteRefused::SlotEpoch { slot, owner, request })

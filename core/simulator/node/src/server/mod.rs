@@ -58,6 +58,7 @@ pub use commands::{Invocation, specs, subcommand_syntax_error};
 pub use config::broken_rule::BrokenRule;
 pub use config::bus_rules::BusRules;
 pub use config::command_rules::{CommandRules, PubsubRouting, SettingGroup};
+pub use config::design::{Design, Designs};
 pub use config::failover_rules::{FailoverRules, QuorumCheck};
 pub use config::profile::Profile;
 pub use config::version::{UnknownVersion, Version};
@@ -403,6 +404,16 @@ impl Server {
     /// The settings for the next start: those of this start, or those saved by CONFIG REWRITE.
     pub fn config_file(&self) -> &Config {
         &self.config_file
+    }
+
+    /// Replaces the designs that are in force.
+    pub(crate) fn set_designs(&mut self, designs: Designs) {
+        self.profile.designs = designs;
+    }
+
+    /// Whether `design` replaces its rule of Redis.
+    pub(crate) fn follows(&self, design: Design) -> bool {
+        self.profile.designs.has(design)
     }
 
     /// The profile of the simulated server version.

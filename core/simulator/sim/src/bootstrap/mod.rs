@@ -19,8 +19,8 @@ use crate::network::paths::Delay;
 use crate::scheduler::{Due, Queue};
 use crate::step::{NodeAddress, Port};
 use crate::trace::{Level, Trace};
-use crate::world::Upgrades;
 use crate::world::effects::{CausedBy, Scratch};
+use crate::world::{DesignHistory, Upgrades};
 use crate::{Error, World};
 pub use create_cluster::slots_of;
 use progress::Forming;
@@ -138,6 +138,7 @@ impl World {
             external: None,
             past_ids: Vec::new(),
             upgrades: Upgrades::default(),
+            designs: DesignHistory::default(),
             directory: Default::default(),
             hosts: Default::default(),
             beside: Vec::new(),

@@ -388,8 +388,8 @@ impl Client {
             }
         }
         let phase = match kind {
-            Redirect::Moved => RequestPhase::Command,
-            Redirect::Ask => RequestPhase::Asking,
+            Redirect::Ask if !self.hosts.omits_asking => RequestPhase::Asking,
+            Redirect::Moved | Redirect::Ask => RequestPhase::Command,
         };
         self.route_to(to, phase, now, out);
     }

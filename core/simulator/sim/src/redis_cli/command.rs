@@ -68,7 +68,7 @@ fn send(p: &mut Program, node: Endpoint, args: Vec<Bytes>, redirects_left: u32) 
             return show(p, &args, &reply);
         };
         open(p, redirect.to, redirect.to.to_string());
-        if redirect.kind == Redirect::Ask {
+        if redirect.kind == Redirect::Ask && !p.hosts.omits_asking {
             p.call(redirect.to, words("ASKING"), |_, _| {});
         }
         send(p, redirect.to, args.clone(), redirects_left - 1);

@@ -26,6 +26,7 @@ mod replay;
 pub mod rerun;
 mod script;
 mod text;
+mod twin;
 
 use std::borrow::Cow;
 use std::ops::ControlFlow;
@@ -41,6 +42,7 @@ pub use load::{Ending, Loader, Progress};
 pub use replay::{ReplayState, ReplayStop};
 pub use script::{Entry, Script};
 pub use text::{LoadError, RunRecorder, ScriptTruncated};
+pub use twin::Twin;
 
 /// The memory limits for a session's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

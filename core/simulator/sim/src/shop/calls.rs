@@ -176,6 +176,7 @@ impl Shop {
         customer.redirects += 1;
         customer.redirected_by = Some(node);
         customer.phase = match redirect.kind {
+            Redirect::Ask if self.hosts.omits_asking => Phase::Command,
             Redirect::Ask => Phase::Asking,
             Redirect::Moved => {
                 self.router.map.learn(redirect.slot, redirect.to);

@@ -16,6 +16,7 @@
 
 mod address;
 mod cli_call;
+mod design;
 mod ids;
 mod machine;
 mod pasted;
@@ -34,12 +35,13 @@ use bytes::Bytes;
 #[doc(inline)]
 pub use hashslot_base::Port;
 use hashslot_base::SimDuration;
-use hashslot_node::Version;
+use hashslot_node::{Designs, Version};
 use serde::{Deserialize, Serialize};
 
 use crate::condition::Condition;
 pub use address::{AddressStep, BUS_OFFSET, ClientPlace, NameTarget, NodeAddress};
 pub use cli_call::CliCall;
+pub use design::parse_designs;
 pub use machine::{Domain, DomainAction, MachineStep};
 pub use shop::{Limit, ReadFrom, ShopStep};
 pub use verbs::{MESSAGE_KINDS, VERBS, Verb};
@@ -120,6 +122,8 @@ pub enum Step {
     Interrupt,
     /// Opens, closes or configures the shop.
     Shop(ShopStep),
+    /// Makes all nodes follow these designs from now on, or Redis again.
+    Design(Designs),
 }
 
 impl Step {
@@ -436,6 +440,7 @@ impl Step {
             | Step::Workload { .. }
             | Step::WorkloadOff
             | Step::Shop(_)
+            | Step::Design(_)
             | Step::Run(_) => Vec::new(),
         }
     }

@@ -89,6 +89,7 @@ impl Step {
                 write!(f, "$ slow {from} {way} {to} {latency} jitter {jitter}")
             }
             Step::Drop { kind, from, to, way } => write!(f, "$ drop {kind} {from} {way} {to}"),
+            Step::Design(designs) => write!(f, "$ design {designs}"),
             Step::Undrop => f.write_str("$ drop none"),
             Step::RedisCli(call) => shell::write(call, f, quote),
             Step::Answer(line) => write!(f, "$ answer {}", shell::word(line.as_bytes(), quote)),

@@ -13,7 +13,7 @@ use super::machine::{self, DomainAction};
 use super::scan::{Scan, whole_number};
 use super::{
     CliCall, ClientKind, ClockOffset, Condition, DiskState, ForcedSample, Line, MessageKind, Name,
-    PathDirection, Port, Query, Setting, Step, shop, work,
+    PathDirection, Port, Query, Setting, Step, design, shop, work,
 };
 
 /// One verb of the step grammar.
@@ -117,6 +117,8 @@ pub const VERBS: &[Verb] = verbs![
         "clients write and read by themselves", workload;
     "shop", "$ shop open|close|order|browse|numbers|wait|reads|capacity ...", "$ shop open 30/s",
         "customers arrive, whether or not the cluster answers", shop::parse;
+    "design", "$ design NAME... | redis", "$ design decides-alone",
+        "replaces rules of Redis by their obvious alternatives", design::parse;
     "redis-cli", "$ redis-cli ARGUMENTS [&]", "$ redis-cli --cluster fix 127.0.0.1:7000",
         "runs redis-cli, as in a shell; with &, the next step does not wait for it", redis_cli;
     "answer", "$ answer TEXT", "$ answer yes",

@@ -141,6 +141,7 @@ impl World {
                     world.drop_messages(from, to, filter)
                 })?;
             }
+            Step::Design(designs) => self.follow_designs(*designs)?,
             Step::Undrop => self.network.paths_mut().undrop(),
             Step::Roll { node, what: ForcedSample::ElectionDelay, value } => {
                 self.require_server(*node)?

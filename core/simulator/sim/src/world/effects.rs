@@ -244,7 +244,8 @@ impl World {
         let now = self.now();
         let mut buffers = self.scratch.take();
         let effects = &mut buffers.client;
-        let hosts = self.hosts.has_machines().then(|| self.hosts.clone());
+        let hosts =
+            (self.hosts.has_machines() || !self.designs.is_empty()).then(|| self.hosts.clone());
         let Some(user) = self.user_mut(actor) else { return };
         if let Some(hosts) = hosts {
             user.set_hosts(hosts);

@@ -4,6 +4,7 @@
 mod addresses;
 mod apply;
 mod busy;
+mod designs;
 pub(crate) mod effects;
 mod evaluate;
 mod event_loop;
@@ -37,6 +38,7 @@ use crate::requests::RequestRecord;
 use crate::scheduler::Queue;
 use crate::step::{ClientName, Port};
 use crate::{Client, Setup, Workload};
+pub use designs::DesignHistory;
 use effects::Scratch;
 pub(crate) use upgrade::Upgrades;
 
@@ -61,6 +63,7 @@ pub struct World {
     /// The IDs that nodes had before they lost their nodes.conf.
     pub(crate) past_ids: Vec<(ActorId, NodeId)>,
     pub(crate) upgrades: Upgrades,
+    pub(crate) designs: DesignHistory,
     pub(crate) directory: Directory,
     pub(crate) hosts: Hosts,
     /// Whether `redis-cli --cluster` takes the nodes of CLUSTER NODES in reverse order.

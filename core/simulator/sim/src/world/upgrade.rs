@@ -39,7 +39,8 @@ impl World {
     /// The profile with which the node at `port` starts.
     pub fn installed_profile(&self, port: Port) -> Profile {
         let of = |&version| Profile::of(version).breaking(self.setup.profile.broken);
-        self.upgrades.installed.get(&port).map_or(self.setup.profile, of)
+        let installed = self.upgrades.installed.get(&port).map_or(self.setup.profile, of);
+        Profile { designs: self.designs(), ..installed }
     }
 
     pub(super) fn upgrade(

@@ -6,6 +6,7 @@ use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_node::Fact;
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{EventKind, Session, Trace, World};
+use hashslot_view::designs::Designs;
 use hashslot_view::lookback::{Lookback, fact_of};
 use hashslot_view::{self as view, Names};
 
@@ -32,6 +33,11 @@ impl<'a> Past<'a> {
     /// The part of this history up to and including `time`.
     pub fn until(&self, time: Time) -> Past<'a> {
         self.before(time + SimDuration::from_micros(1))
+    }
+
+    /// The designs that the nodes follow at the present.
+    pub fn designs(&self) -> Designs {
+        self.session.world().designs()
     }
 
     pub fn trace(&self) -> &'a Trace {

@@ -96,6 +96,7 @@ pub fn is_change(step: &Step) -> bool {
         Step::Restart { .. }
         | Step::Upgrade { .. }
         | Step::Config { .. }
+        | Step::Design(_)
         | Step::AddSentinel(_)
         | Step::Machine(_)
         | Step::Address(_)

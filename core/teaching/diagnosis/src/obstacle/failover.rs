@@ -6,7 +6,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_message::sentence;
-use hashslot_node::{ElectionImpossible, Fact, Opinion, ReplicaReason};
+use hashslot_node::{Design, ElectionImpossible, Fact, Opinion, ReplicaReason};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::step::Port;
 
@@ -54,6 +54,7 @@ pub fn no_failover(
     // wait.
     let is_from_the_start = now == Some(ElectionImpossible::NoFailover)
         || candidate.node().replication().was_never_linked();
+
     unnoticed
         .or_else(|| no_majority(cluster, candidate, past))
         .or_else(|| refusal(now.filter(|_| is_from_the_start)?))
@@ -160,7 +161,12 @@ pub fn no_majority(cluster: &Cluster, observer: Member, past: &Past) -> Option<E
         let absent = lost.flat_map(|master| cause::of_lost_master(cluster, observer, master, past));
         absent.chain(emptied.iter().flat_map(|&voter| cause::of_lost_slots(voter, past))).collect()
     };
-    (have < needed).then(|| (reason, causes()))
+    (have < needed && votes_as_redis(past)).then(|| (reason, causes()))
+}
+
+/// Whether a failover needs the votes of more than half of all masters.
+fn votes_as_redis(past: &Past) -> bool {
+    past.designs().has_votes() && !past.designs().has(Design::CountsTheLiving)
 }
 
 /// The running masters with slots, other than `master`, in `candidate`'s table.
@@ -192,7 +198,7 @@ fn votes_blocked(
     let (have, needed) = (voters.len() - blocked.len(), candidate.voters().count() / 2 + 1);
     let missing = blocked.iter().map(|(port, _)| *port).collect();
     let reason = Obstacle::VotesBlocked { node: candidate.port, have, needed, missing };
-    let is_short = have < needed && !blocked.is_empty();
+    let is_short = have < needed && !blocked.is_empty() && votes_as_redis(past);
     is_short.then(|| (reason, blocked.into_iter().flat_map(|(_, causes)| causes).collect()))
 }
 
@@ -203,6 +209,19 @@ fn no_agreement(
     master: &LostMaster,
     past: &Past,
 ) -> Option<Explained> {
+    let (designs, peer) = (past.designs(), master.port);
+    if designs.has(Design::DecidesAlone) {
+        return None;
+    }
+    if designs.has(Design::NoGossip) {
+        return Obstacle::Specific(sentence!(
+            "obstacle-no-gossip",
+            "Pings carry no news, so no master learns that the others suspect {peer} too.",
+            peer
+        ))
+        .uncaused();
+    }
+
     let mut nodes = other_voters(cluster, candidate, master);
     nodes.truncate(MASTERS_CHECKED_MAX);
     nodes.push(candidate);
@@ -211,7 +230,15 @@ fn no_agreement(
         .filter(|(one, other)| one.port != other.port)
         .filter_map(|(one, other)| barrier::between(cluster, one, other, Traffic::Heartbeats));
     let causes = barriers.next().map_or_else(Vec::new, |barrier| barrier.causes(past));
-    Some((Obstacle::NoAgreement { peer: master.port }, causes))
+    let reason = match designs.has_votes() {
+        true => Obstacle::NoAgreement { peer },
+        false => Obstacle::Specific(sentence!(
+            "obstacle-never-failed",
+            "Too few masters agree that {peer} has failed, so no replica takes over.",
+            peer
+        )),
+    };
+    Some((reason, causes))
 }
 
 /// Explains that none of `replicas` can replace `master`, because none is running.

@@ -4,6 +4,7 @@ use hashslot_base::{Slot, SlotSet};
 use hashslot_message::{Sentence, sentence};
 use hashslot_node::Fact;
 use hashslot_sim::step::Port;
+use hashslot_view::designs::Design;
 use hashslot_view::lookback::fact_of;
 
 use super::{Class, Problem, Rank, Rules, Topic};
@@ -42,7 +43,9 @@ pub fn at_master(seen: &Observation) -> Option<Problem> {
     let master = seen.cluster.current(replica.node().master()?)?;
     let open = SlotOpen::of(&NodeTable::of_member(seen.cluster, master))?;
     let has_mark = replica.node().open_slots().any(|(slot, _)| slot == open.slot);
-    let unaware_replica = (!open.is_importing && !has_mark).then_some(replica.port);
+    let designs = seen.cluster.world.designs();
+    let has_ask = !designs.has(Design::NoAsk) && !designs.has(Design::MovedForAsk);
+    let unaware_replica = (has_ask && !open.is_importing && !has_mark).then_some(replica.port);
     Some(SlotOpen { unaware_replica, ..open }.into())
 }
 

@@ -175,7 +175,11 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
     let mut answer = answer::at(context);
     let change = view::why_node(session.trace(), asked.actor, session.position());
     let (failed, notes) = (command::explain(&answer, context), notes::of(&answer, context));
-    let next_failure = failed.is_none().then(|| evidence::look_ahead(&answer, context)).flatten();
+    // The look ahead reasons with the rules of Redis.
+    let designs = session.world().designs();
+    let next_failure = (failed.is_none() && designs.is_redis())
+        .then(|| evidence::look_ahead(&answer, context))
+        .flatten();
     let has_risk = next_failure.as_ref().is_some_and(|next| next.is_risk == Some(true));
     let mut experiment = evidence::experiment(&mut answer, (has_risk, change), context);
     if let Some(failed) = &failed {
@@ -186,10 +190,15 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
     }
 
     let report = |found: finding::Finding| Finding::in_full(&found, context);
+    let mut status = status(&cluster, asked, &names);
+    if let Some(disclaimer) = view::designs::disclaimer(designs) {
+        let (key, sentences) = (status.key.clone(), disclaimer.message().clone());
+        status = Sentence::keyed(key, sentences.then(status.message().clone()));
+    }
     Some(Diagnosis {
         node: node.number(),
         elapsed: session.world().elapsed(),
-        status: status(&cluster, asked, &names),
+        status,
         finding: failed.map(|it| Finding::of_command(it, &past)).or(answer.main.map(report)),
         other_finding: answer.other.map(report),
         impact: answer.impact.iter().map(describe_impact).collect(),

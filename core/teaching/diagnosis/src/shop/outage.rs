@@ -118,6 +118,12 @@ fn absent_master(day: &Day, context: Context) -> Option<Verdict> {
     }
     let text = match recovery(day, subject, stop) {
         Some((peer, _)) if peer == node => return Some(returned(node, second)),
+        _ if !past.designs().has_votes() => message!(
+            "At {second} s {node} stopped while it was still a master. Its replica had to wait for \
+             the node timeout.",
+            second,
+            node
+        ),
         Some((peer, span)) => message!(
             "At {second} s {node} stopped while it was still a master. The others needed {span} to \
              notice that and to elect {peer}.",

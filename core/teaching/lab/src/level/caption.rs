@@ -2,7 +2,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Message, message};
-use hashslot_node::Health;
+use hashslot_node::{Design, Designs, Health};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Domain, DomainAction, MachineStep, Port, Step};
 use hashslot_view::{Actor, Milestone, Names, ProcessStatus, describe_event};
@@ -23,6 +23,7 @@ impl Workspace {
         let actor = |at| describe_event(trace, at, self.origin(), &names).map(|event| event.actor);
         let running =
             || shown.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
+        let designs = shown.scene.designs;
         if shown.is_caught_up {
             let has_cluster = shown.stage.nodes.iter().any(|node| !node.slots.is_empty());
             if has_cluster && running().all(|node| node.health == Health::Fail) {
@@ -30,7 +31,15 @@ impl Workspace {
             }
             let mut latest = marks.take_while(|mark| mark.moment != Milestone::Step);
             let node = actor(latest.find(|mark| mark.moment == Milestone::Won)?.position)?;
-            return Some(message!("{node} has taken over. Most masters voted for it.", node));
+            return Some(match designs {
+                _ if !designs.has_votes() => {
+                    message!("{node} has taken over. It asked nobody.", node)
+                }
+                _ if designs.has(Design::CountsTheLiving) => {
+                    message!("{node} has taken over.", node)
+                }
+                _ => message!("{node} has taken over. Most masters voted for it.", node),
+            });
         }
         let is_refusing = running().any(|node| node.health == Health::Fail);
         marks.take_while(|mark| mark.elapsed + AGE_MAX > shown.elapsed).find_map(
@@ -38,7 +47,7 @@ impl Workspace {
                 EventKind::Step(step) => of_fault(step),
                 _ if mark.moment == Milestone::Down && !is_refusing => None,
                 _ if mark.moment == Milestone::TwoMasters && !shows_two_owners(shown) => None,
-                _ => of_milestone(mark.moment, &actor(mark.position)?),
+                _ => of_milestone(mark.moment, &actor(mark.position)?, designs),
             },
         )
     }
@@ -80,8 +89,14 @@ pub(super) fn of_fault(step: &Step) -> Option<Message> {
     })
 }
 
-fn of_milestone(moment: Milestone, node: &Actor) -> Option<Message> {
+fn of_milestone(moment: Milestone, node: &Actor, designs: Designs) -> Option<Message> {
     Some(match moment {
+        Milestone::Won if !designs.has_votes() => {
+            message!("{node} has taken over. It asked nobody.", node)
+        }
+        Milestone::Fail if designs.has(Design::CountsTheLiving) => {
+            message!("The masters that {node} can hear agree that this server is gone.", node)
+        }
         Milestone::Fail => message!("Most masters agree that this server is gone."),
         Milestone::Down => message!("{node} refuses all keys.", node),
         Milestone::Handover => message!("{node} hands its role over.", node),

@@ -117,9 +117,9 @@ impl Workspace {
             player.lesson().blocks.get(player.block()),
             Some(Block::Goal(_) | Block::Predict(_))
         );
-        session.current() == LESSON
+        let is_result = session.current() == LESSON && !needs_own_picture;
+        (is_result || player.is_after_experiment())
             && player.actions().last().is_some_and(is_latest)
-            && !needs_own_picture
     }
 
     /// Adds the state of the tasks to `shown`, while the picture is theirs.
@@ -179,7 +179,7 @@ impl Workspace {
         if let Some(challenge) = challenge.as_mut().filter(|_| is_day) {
             challenge.result = None;
         }
-        let is_open = block == self.player.block() && !is_day;
+        let is_open = block == self.player.block() && !is_day && !self.player.is_after_experiment();
         let mut offers = if is_open { self.player.offers() } else { Vec::new() };
         offers.retain(|offer| offer.node.is_none() || shown.is_caught_up);
 
@@ -235,6 +235,10 @@ impl Workspace {
             scene.messages.drain(..last.map_or(0, |redirect| redirect + 1));
         }
         scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
+        // In an experiment, the cards say who suspects whom.
+        if self.player.experiment().is_some() {
+            scene.messages.retain(|sent| sent.kind != MessageKind::Report);
+        }
         if action.and_then(|action| lesson.task(action.block)).is_some_and(has_field) {
             scene.focus.iter_mut().for_each(|key| key.is_asked = true);
         }

@@ -149,7 +149,8 @@ impl Deck {
     /// Moves on to the next block that is neither text nor set-up, and adds the prose on the way.
     /// Returns the stage at that block.
     fn add_prose(&mut self) -> Result<Sight, Refusal> {
-        let was_at_goal = matches!(self.driver.player.next(), RunnerRequest::GoalVerdict { .. });
+        let was_at_goal = matches!(self.driver.player.next(), RunnerRequest::GoalVerdict { .. })
+            || self.driver.player.is_after_experiment();
         let result = (!self.turns.is_empty()).then(|| self.keep());
         self.read_on()?;
         let sight = self.keep();
@@ -172,6 +173,9 @@ impl Deck {
             let player = &self.driver.player;
             let (ask, block) = (player.next(), player.block());
             match (ask, player.lesson().blocks.get(block)) {
+                _ if player.branch().is_some() && player.is_after_experiment() => {
+                    self.request(PlayRequest::BackToLesson)?;
+                }
                 (RunnerRequest::GoalVerdict { .. }, _) => {
                     self.request(PlayRequest::BackToLesson)?;
                     self.play(LessonRequest::Continue)?;

@@ -51,7 +51,10 @@ impl Workspace {
     /// The stops of the level's action that has just been played. The last one is its end.
     pub(super) fn stops_of_action(&mut self) -> Vec<ViewCursor> {
         self.index_milestones();
-        let mut stops = thinned(self.beats_of_clip(), |_| false);
+        // An experiment is about its result. Its mechanism is shown on the lesson's own run.
+        let beats =
+            if self.player.experiment().is_some() { Vec::new() } else { self.beats_of_clip() };
+        let mut stops = thinned(beats, |_| false);
         self.show_present();
         stops.push(self.cursor);
         stops

@@ -179,6 +179,7 @@ impl Workspace {
             since_fault: None,
             live: None,
             violation: None,
+            experiment: None,
             sandbox: None,
             flights: Vec::new(),
             marks: Vec::new(),

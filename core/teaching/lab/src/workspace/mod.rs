@@ -26,6 +26,7 @@ use hashslot_message::{English, Locale, Message};
 use hashslot_view::Milestones;
 
 use crate::actions::ActionLog;
+use crate::experiment::TwinCache;
 use crate::reader::Reader;
 use crate::request::{CursorRequest, PlayRequest, RunRequest};
 use crate::response::{LabResult, ResponseKind, ViewState};
@@ -49,6 +50,7 @@ pub(crate) struct Workspace {
     pub unseen_actions: usize,
     /// The milestone index of each branch.
     pub milestones: Vec<Milestones>,
+    pub twin: TwinCache,
     pub actions: ActionLog,
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     pub pending: Pending,
@@ -74,6 +76,7 @@ impl Workspace {
             previous: None,
             unseen_actions: 0,
             milestones: Vec::new(),
+            twin: TwinCache::default(),
             actions: ActionLog::default(),
             pending: Pending::new(),
             idle_until: None,
@@ -177,6 +180,7 @@ impl Workspace {
         shown.sequence = Sequence::shown(&self.player, &shown.scene.shards, self.first_ahead());
         self.add_sandbox(&mut shown);
         self.add_level(&mut shown);
+        self.add_experiment(&mut shown);
         if shown.live.is_some() || shown.sandbox.is_some() {
             // Keep only the latest timeline marks: a long-running served cluster has too many.
             keep_last(&mut shown.marks, WATCHED_MARKS_MAX);

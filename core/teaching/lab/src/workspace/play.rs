@@ -42,6 +42,7 @@ impl Workspace {
             PlayRequest::PlayOn => self.play_on(),
             PlayRequest::BackToLesson => {
                 self.player.back_to_lesson();
+                self.milestones.truncate(self.player.session().branches().len());
                 self.show_present();
             }
             PlayRequest::Switch(branch) => {

@@ -80,6 +80,10 @@ impl Workspace {
         self.player.skip_task()?;
         self.milestones.clear();
         self.actions.record(PlayRequest::Level(LevelRequest::Skip), None);
+        if self.player.is_after_experiment() {
+            self.player.back_to_lesson();
+            self.actions.record(PlayRequest::BackToLesson, None);
+        }
         Ok(())
     }
 

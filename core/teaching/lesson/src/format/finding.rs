@@ -58,6 +58,10 @@ pub enum TaskFlaw {
     WrongWins([(bool, Option<u64>); 3]),
     /// Doing nothing gets a star.
     IdleStar([(bool, Option<u64>); 3]),
+    /// The solution of an experiment does the same harm to Redis.
+    HarmsRedis,
+    /// A promise of an experiment is false on Redis. Its number there, if it has one.
+    PromiseBroken(Option<u64>),
 }
 
 impl TaskFlaw {
@@ -77,6 +81,19 @@ impl TaskFlaw {
             TaskFlaw::Missed => (
                 "the solution does not finish this task",
                 "all conditions must be true after one step; `hashslot run` plays it".into(),
+            ),
+            TaskFlaw::HarmsRedis => (
+                "the solution finishes this task on Redis too",
+                "ask for the harm that the rule prevents, or say with `promise:` what Redis does \
+                 better; `hide: redis` leaves the comparison out"
+                    .into(),
+            ),
+            TaskFlaw::PromiseBroken(value) => (
+                "after the same steps, this is false on Redis",
+                match value {
+                    Some(value) => format!("Redis has {value}: correct the promise and the text"),
+                    None => "correct the promise and the text".into(),
+                },
             ),
             TaskFlaw::Unreachable => (
                 "no button or field sends this command",

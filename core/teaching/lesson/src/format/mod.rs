@@ -80,9 +80,9 @@ pub use scheme::Scheme;
 pub use setup::setup_of;
 pub use staging::Staging;
 pub use task::{
-    Challenge, CommandForm, Comparison, Control, Decision, DecisionOption, Gesture, GestureTool,
-    HiddenStep, Measure, Move, Object, Play, Recipient, Star, Task, TaskCondition, TerminalTask,
-    Way, WrittenMove,
+    Challenge, CommandForm, Comparison, Control, Decision, DecisionOption, Experiment, Gesture,
+    GestureTool, HiddenStep, Measure, Move, Object, Play, Recipient, Star, Task, TaskCondition,
+    TerminalTask, Way, WrittenMove,
 };
 pub(crate) use task::{EVERY_NODE, SlotRole, condition as task_condition};
 pub use update::{ErrorCodes, MergedLine, update, update_with};

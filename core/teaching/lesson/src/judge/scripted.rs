@@ -2,6 +2,7 @@
 
 use hashslot_base::{TextError, Time};
 use hashslot_sim::Session;
+use hashslot_sim::session::Twin;
 use hashslot_sim::step::{Port, Step};
 
 use super::{Counters, Evidence, StepOutcome, replicas_in};
@@ -33,6 +34,25 @@ impl ScriptedRun {
     pub fn new(session: Session) -> ScriptedRun {
         let first_replicas = replicas_in(session.world());
         ScriptedRun { session, steps: Vec::new(), first_replicas }
+    }
+
+    /// Plays the steps of an experiment on Redis once more, so that their outcomes can be judged.
+    /// `first_replicas` are the nodes that were replicas before it.
+    pub fn of_twin(twin: &Twin, first_replicas: Vec<Port>) -> ScriptedRun {
+        let mut run = ScriptedRun { first_replicas, ..ScriptedRun::new(twin.start()) };
+        for (at, step) in twin.steps() {
+            run.session.run_for(at.max(run.session.now()).since(run.session.now()));
+            run.perform(step);
+        }
+
+        let (now, end) = (run.session.now(), twin.session().now());
+        run.session.run_for(end.max(now).since(now));
+        run
+    }
+
+    /// The nodes that were replicas at the start.
+    pub fn first_replicas(&self) -> &[Port] {
+        &self.first_replicas
     }
 
     /// Executes a step.

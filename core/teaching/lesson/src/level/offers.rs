@@ -186,6 +186,7 @@ impl Board<'_> {
             Gesture::CutLink | Gesture::CutOff => {
                 plain_if(roles.cuts().all(|from| from != port.number()))
             }
+            Gesture::CutBetween => roles.peers_of(port, node).map(Object::Peer).collect(),
             Gesture::FailOver => plain_if(!node.is_master()),
             Gesture::Drain => plain_if((1..SLOT_COUNT).contains(&owned)),
             Gesture::Remove => plain_if(is_spare_member),

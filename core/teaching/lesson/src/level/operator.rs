@@ -104,6 +104,7 @@ impl<'a> Operator<'a> {
 
             (Heal, ..) => "$ heal".to_owned(),
             (CutOff, Some(node), _) => self.cut_off(node),
+            (CutBetween, Some(node), Object::Peer(peer)) => format!("$ cut {node} <-> {peer}"),
             (CutLink, Some(node), _) => {
                 format!("$ cut {} <-> {node}", self.roles().master_of(self.world.node(node)?)?)
             }

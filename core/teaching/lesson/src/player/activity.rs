@@ -43,7 +43,7 @@ impl Player {
     /// The task whose rules apply at the open block.
     fn governing_task(&self) -> Option<&Task> {
         // The result of a goal can still be displayed when the next task opens.
-        if self.session.current() != LESSON {
+        if self.session.current() != LESSON && !self.is_experimenting() {
             return None;
         }
 

@@ -53,6 +53,9 @@ impl Player {
     /// Switches to the end of `branch`; fails if there is no such branch.
     pub fn switch_branch(&mut self, branch: usize) -> Result<(), Refusal> {
         let before = self.session.current();
+        if self.experiment_branch().is_some_and(|first| branch < first) {
+            self.discard_experiment();
+        }
         if !self.session.switch(branch) {
             return Err(no_such_run(branch));
         }
@@ -62,6 +65,10 @@ impl Player {
 
     /// Deletes one of the learner's branches; fails for the lesson's main run or an unknown branch.
     pub fn delete_branch(&mut self, branch: usize) -> Result<(), Refusal> {
+        if self.experiment_branch().is_some() {
+            return Err(refusal!("finish the experiment first, and go on with the lesson"));
+        }
+
         let is_current = branch == self.session.current();
         self.branches.shows_result &= !is_current;
         match branch {
@@ -73,6 +80,7 @@ impl Player {
 
     /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
+        self.discard_experiment();
         self.branches.shows_result = false;
         self.session.switch(LESSON);
         self.seek_present();

@@ -128,6 +128,7 @@ impl Player {
     }
 
     fn begin(&mut self, block: usize, challenge: &Challenge) -> Result<(), Refusal> {
+        self.discard_experiment();
         let session = Session::try_new(challenge.setup_in(&self.lesson().front));
         self.session =
             session.ok_or_else(|| refusal!("the cluster of this challenge does not form"))?;

@@ -102,7 +102,7 @@ impl Player {
             return Err(refusal!("these are too many actions: undo some, or start again"));
         }
         self.seek_present();
-        let mut session = self.session.clone();
+        let mut session = self.run_for_move(task);
         let action =
             Action { moves, corrects, ..perform(&mut session, task, (block, kind), &steps)? };
         let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
@@ -170,6 +170,7 @@ impl Player {
                 let verdict = RunnerRequest::GoalVerdict { block, spent: Some(spent) };
                 self.verdicts.insert(block, verdict);
                 self.runner.answer(Observation::Reached(spent)).expect("the lesson is at a task");
+                self.keep_experiment();
             }
             _ => {}
         }
@@ -214,6 +215,7 @@ impl Player {
             self.tasks.snapshots.pop().ok_or_else(|| refusal!("there is nothing to undo"))?;
         self.tasks.actions.pop();
         self.tasks.is_unfit = false;
+        self.branches.shows_result = false;
         (self.session, self.runner, self.guide) = (before.session, before.runner, before.guide);
         (self.done, self.verdicts) = (before.done, before.verdicts);
         self.note_best();
@@ -254,6 +256,7 @@ impl Player {
             let session = self.session.clone();
             self.commit(Action::at(&session, block, ActionKind::Look), session);
             self.runner.enter(block + 1);
+            self.keep_experiment();
         }
         self.verdicts.insert(block, RunnerRequest::GoalVerdict { block, spent: None });
         Ok(())

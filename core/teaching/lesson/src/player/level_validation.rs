@@ -22,6 +22,7 @@ impl Player {
         };
         let unreachable = |line| Finding::Task { line, flaw: TaskFlaw::Unreachable };
         found.extend(task.unreachable_condition().map(unreachable));
+        self.discard_experiment();
         self.tasks.snapshots.clear();
         self.runner.enter(block);
         self.runner.answer(Observation::Tried(found)).expect("the lesson stands at a task");
@@ -38,7 +39,8 @@ impl Player {
         let mut found = Vec::from_iter(is_idle.then(|| flaw(TaskFlaw::Idle)));
         match self.solve_task() {
             Err(error) => found.push(refused(error)),
-            Ok(()) => found.extend((self.block() == block).then(|| self.unmet(task))),
+            Ok(()) if self.block() == block => found.push(self.unmet(task)),
+            Ok(()) => found.extend(self.flaws_of_promise(task, self.actions_in(block))),
         }
         found
     }

@@ -11,6 +11,7 @@ mod activity;
 mod assertions;
 mod branches;
 mod challenge;
+mod experiment;
 mod goal;
 mod horizon;
 mod in_place;
@@ -134,7 +135,9 @@ impl Player {
             shell_steps: BTreeMap::new(),
             needless: Vec::new(),
             hints: Vec::new(),
-            branch_labels: BTreeMap::from([(SOLUTION.to_owned(), Message::plain(SOLUTION))]),
+            branch_labels: [SOLUTION, experiment::EXPERIMENT]
+                .map(|name| (name.to_owned(), Message::plain(name)))
+                .into(),
         };
         if mode == Mode::Learn {
             player.begin_incident();
@@ -399,7 +402,10 @@ impl Player {
     /// Whether the learner is on a side branch that pauses the lesson. Goal attempts do not count;
     /// a successful attempt counts once a later block needs the lesson's main run.
     fn is_away(&self) -> bool {
-        self.session.current() != LESSON && !self.is_at_attempt() && !self.is_reading_about_result()
+        self.session.current() != LESSON
+            && !self.is_experimenting()
+            && !self.is_at_attempt()
+            && !self.is_reading_about_result()
     }
 
     /// Returns the lesson's progress, for display.

@@ -64,6 +64,7 @@ impl Player {
         if self.task().is_some() && self.solve_task().is_ok() {
             self.tasks.snapshots.clear();
         }
+        self.discard_experiment();
         self.runner.enter(block + 1);
     }
 

@@ -101,6 +101,7 @@ fn operands_of(gesture: Gesture) -> &'static str {
         Gesture::MoveSlots => " FROM TO COUNT",
         Gesture::MoveKey => " SOURCE KEY",
         Gesture::HandOver => " SOURCE",
+        Gesture::CutBetween => " NODE NODE",
         Gesture::Replicate => " NODE MASTER",
         Gesture::Place => " NODE MACHINE",
         Gesture::PowerOff | Gesture::PowerOn => " MACHINE",

@@ -177,7 +177,7 @@ impl NodeCard {
     }
 
     /// Draws the card for a static page.
-    pub(crate) fn image(&self, measure: &dyn TextMeasure) -> Element {
+    pub fn image(&self, measure: &dyn TextMeasure) -> Element {
         self.labelled(measure).with(Attribute::Role, "img")
     }
 

@@ -217,6 +217,10 @@ impl Space {
             let bottom = rest.bottom - metrics.network_title_height();
             return Rect { top: rest.top + 10.0, bottom, ..inner };
         }
+        // Without the bar, the lanes of the customers end at the masters.
+        if self.options.is_side && !self.options.has_bar {
+            return rest;
+        }
         let has_room = self.options.is_level && self.height >= 310.0 + 40.0 * self.depth as f64;
         let least = if self.is_narrow && !has_room { 12.0 } else { 26.0 };
         Rect { top: rest.top + self.eased(least, 48.0), ..rest }

@@ -50,8 +50,9 @@ impl LessonNeeds {
             lesson.tasks().flat_map(|task| &task.tools).any(|tool| tool.gesture == gesture)
         };
         LessonNeeds {
-            has_failover: offers(Gesture::Stop) || lesson.is_workshop(),
-            has_stream: offers(Gesture::CutLink),
+            has_failover: offers(Gesture::Stop) && !lesson.has_experiments()
+                || lesson.is_workshop(),
+            has_stream: offers(Gesture::CutLink) && !lesson.has_experiments(),
             has_client_rows: lab_steps(lesson).any(makes_client),
             has_outer_network: lab_steps(lesson).any(is_outer),
             has_caches: lesson.source.contains("CLIENT TRACKING"),
@@ -130,6 +131,8 @@ pub(super) struct LayoutOptions {
     /// Whether the only master and its replica stand side by side, with room for the writes on
     /// their way.
     pub is_pair: bool,
+    /// Whether the picture is one side of an experiment.
+    pub is_side: bool,
 }
 
 /// All inputs of a [`Layout`] except the stage's size. A plan seldom changes, so suits a cache key.
@@ -181,6 +184,7 @@ impl LayoutPlan {
             has_keys: layers.has(Layer::Keys),
             is_level: needs.is_level,
             is_observed: false,
+            is_side: false,
             has_network,
             has_zones: zones.is_some(),
             has_survival: false,
@@ -204,6 +208,17 @@ impl LayoutPlan {
     #[must_use]
     pub fn with_survival_panel(mut self, has_panel: bool) -> LayoutPlan {
         self.options.has_survival = has_panel;
+        self
+    }
+
+    /// Leaves out the bar of slots and the bands below the nodes, as one side of an experiment does.
+    #[must_use]
+    pub fn for_side(mut self) -> LayoutPlan {
+        // Without customers, a design is about the slots.
+        self.options.has_bar &= !self.options.has_shop;
+        self.options.is_side = true;
+        self.options.has_phases = false;
+        self.options.has_survival = false;
         self
     }
 

@@ -2,7 +2,7 @@
 
 use hashslot_base::{SimDuration, Slot, SlotRange};
 use hashslot_message::{Arg, message, plural};
-use hashslot_node::{Health, VoteRefused};
+use hashslot_node::{Design, Health, VoteRefused};
 use hashslot_view::NodeOnStage;
 use hashslot_view::scene::{Candidacy, Change, Claim, Connection, Entry, NodeScene};
 
@@ -22,7 +22,7 @@ fn of(sources: &Sources, node: &NodeOnStage, scene: &NodeScene, change: &Change)
             return suspicions::changed(sources, scene, change);
         }
         Change::Owner { winner, loser: Some(loser), .. } => return duel(winner, loser),
-        Change::Election => return election(node, scene),
+        Change::Election => return election(sources, node, scene),
         Change::Refusal(why) => return refusal(node, scene, why),
         Change::Connection { peer, state } => return connection(peer, state),
 
@@ -71,19 +71,20 @@ fn owner(slots: Option<(Slot, u16)>, winner: Claim) -> Row {
     Row::pair(0, name, message!("at {node}", node = Arg::Node(winner.port))).or_blank()
 }
 
-fn election(node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+fn election(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let Some(candidacy) = scene.opinions.candidacy else {
         return vec![Row::tag(0, Tone::Plain, message!("no election")).changed()];
     };
 
     // The last row has the number that has changed: the countdown, or the votes.
-    let mut rows = opinions::candidacy(candidacy);
+    let mut rows = opinions::candidacy(sources, candidacy);
     if let Some(last) = rows.pop() {
         rows.push(last.changed());
     }
 
     // The offset decides the rank.
-    let has_rank = matches!(candidacy, Candidacy::Waiting { .. });
+    let has_rank = matches!(candidacy, Candidacy::Waiting { .. })
+        && !sources.scene.designs.has(Design::NoRank);
     rows.extend(has_rank.then(|| Row::pair(2, message!("offset"), verbatim(node.offset))));
     rows
 }

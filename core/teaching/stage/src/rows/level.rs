@@ -6,7 +6,7 @@ use hashslot_view::scene::{Candidacy, NodeScene, Vote};
 use hashslot_view::shop::ShopState;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
-use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim};
+use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim, witnesses};
 use crate::draw::role_name;
 use crate::failure::Detection;
 use crate::{Sources, duration};
@@ -19,7 +19,9 @@ const DEFAULT_LAG: SimDuration = SimDuration::from_secs(10);
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
-    if sources.is_plain() && owns_slots {
+    if sources.is_plain() && sources.level.is_some_and(|level| level.shows_witnesses) {
+        rows.extend(witnesses::rows(sources, node, scene));
+    } else if sources.is_plain() && owns_slots {
         rows.extend(
             Detection::of(sources.stage, sources.scene, node)
                 .map(|found| detection(sources, found)),
@@ -27,7 +29,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     }
     let is_over = sources.scene.shop.as_ref().is_some_and(|shop| shop.state == ShopState::Over);
     if sources.is_plain() && !is_over {
-        rows.extend(scene.opinions.candidacy.into_iter().flat_map(candidacy));
+        rows.extend(scene.opinions.candidacy.into_iter().flat_map(|it| candidacy(sources, it)));
         if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| owns_slots) {
             let row = Row::pair(3, message!("voted for"), node_name(to));
             rows.push(row.or(message!("voted")).toned(Tone::Good));
@@ -108,7 +110,7 @@ fn detection(sources: &Sources, detection: Detection) -> Row {
     }
 }
 
-fn candidacy(candidacy: Candidacy) -> Vec<Row> {
+fn candidacy(sources: &Sources, candidacy: Candidacy) -> Vec<Row> {
     vec![match candidacy {
         Candidacy::Waiting { left, .. } => {
             let row = Row::pair(1, message!("asks for votes in"), time(left));
@@ -123,6 +125,6 @@ fn candidacy(candidacy: Candidacy) -> Vec<Row> {
                 .or(message!("votes"))
                 .toned(Tone::Good)
         }
-        _ => return opinions::candidacy(candidacy),
+        _ => return opinions::candidacy(sources, candidacy),
     }]
 }

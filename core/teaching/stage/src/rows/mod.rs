@@ -28,6 +28,7 @@ mod row;
 mod shop;
 mod slot_map;
 mod suspicions;
+mod witnesses;
 mod work;
 
 use hashslot_base::{Layer, SimDuration};

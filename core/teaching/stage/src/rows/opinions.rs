@@ -2,7 +2,7 @@
 
 use hashslot_base::Layer;
 use hashslot_message::{Arg, Message, message, plural};
-use hashslot_node::{Health, Opinion};
+use hashslot_node::{Design, Health, Opinion};
 use hashslot_view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_view::{NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, owner_in};
 
@@ -125,7 +125,7 @@ fn flagged_by_others(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let opinions = &scene.opinions;
-    let mut rows = opinions.candidacy.map(candidacy).unwrap_or_default();
+    let mut rows = opinions.candidacy.map(|it| candidacy(sources, it)).unwrap_or_default();
     let master = match node.role {
         RoleOnStage::Replica { of } => of,
         RoleOnStage::Master | RoleOnStage::Sentinel => None,
@@ -178,8 +178,12 @@ pub fn vote(vote: Vote, is_replica: bool) -> Row {
     }
 }
 
-pub fn candidacy(candidacy: Candidacy) -> Vec<Row> {
+pub fn candidacy(sources: &Sources, candidacy: Candidacy) -> Vec<Row> {
     let row = match candidacy {
+        Candidacy::Waiting { left, .. } if sources.scene.designs.has(Design::NoRank) => {
+            let row = Row::pair(1, message!("asks for votes in"), time(left));
+            row.or(message!("asks in")).toned(Tone::Own)
+        }
         Candidacy::Waiting { rank, left } => {
             let row = Row::pair(1, message!("rank {rank}: asks for votes in", rank), time(left));
             row.or(message!("asks in")).toned(Tone::Own)
@@ -206,6 +210,9 @@ pub fn candidacy(candidacy: Candidacy) -> Vec<Row> {
                 votes
             );
             Row::tag(1, Tone::Bad, text).or(message!("Not elected"))
+        }
+        Candidacy::Unasked => {
+            Row::tag(1, Tone::Warn, message!("took over, unasked")).or(message!("took over"))
         }
         Candidacy::DataTooOld => {
             Row::tag(1, Tone::Bad, message!("No election: its copy is too old"))

@@ -301,6 +301,11 @@ fn of_fact(back: &Lookback, fact: &Fact) -> Reason {
 fn of_election(back: &Lookback, fact: &Fact) -> Reason {
     let scheduled = || back.own_fact(|fact| matches!(fact, Fact::ElectionScheduled { .. }));
     match fact {
+        Fact::DecidedAlone { master } => {
+            let own =
+                back.own_fact(|it| matches!(it, Fact::PfailSet { peer, .. } if peer == master));
+            back.manual_failover().or_else(|| back.failure_of(*master).max(own)).into()
+        }
         Fact::ElectionWon { epoch, .. } => back.election(*epoch),
         Fact::ElectionExpired { epoch, .. } => back.failed_election(*epoch),
         Fact::ElectionStarted { .. } => back.manual_failover().or_else(scheduled).into(),

@@ -2,7 +2,7 @@
 
 use hashslot_base::NodeId;
 use hashslot_message::{Arg, Sentence, plural, sentence};
-use hashslot_node::{ElectionImpossible, Fact, VoteIgnored, VoteRefused};
+use hashslot_node::{Design, ElectionImpossible, Fact, VoteIgnored, VoteRefused};
 
 use super::{Presenter, Reporter, counts};
 use crate::facts::known_age;
@@ -14,6 +14,18 @@ pub(super) const PRESENTER: Presenter = Presenter { sentence, rule, lines };
 fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
     let node = &by.node;
     match *fact {
+        Fact::DecidedAlone { master } => sentence!(
+            "decided-alone",
+            "{node} gives up on {peer}, and takes over. It asks nobody.",
+            node,
+            peer = by.name(master)
+        ),
+        Fact::ElectionScheduled { delay_ms, .. } if by.follows(Design::NoRank) => sentence!(
+            "election-scheduled-unranked",
+            "{node} will ask for votes in {delay}, however much data it has.",
+            node,
+            delay = Arg::Millis(delay_ms)
+        ),
         Fact::ElectionScheduled { delay_ms, rank, offset, .. } => sentence!(
             "election-scheduled",
             "{node} will ask for votes in {delay} (rank {rank}, offset {offset}).",

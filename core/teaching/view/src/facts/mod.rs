@@ -17,7 +17,7 @@ mod work;
 
 use hashslot_base::{Addr, NodeId, Time};
 use hashslot_message::{Arg, Sentence, sentence};
-use hashslot_node::{Fact, Topic};
+use hashslot_node::{Design, Fact, Topic};
 
 use super::log::{Line, of_notice};
 use super::names::Names;
@@ -47,6 +47,11 @@ impl Reporter<'_> {
 
     fn name(&self, id: NodeId) -> Arg {
         self.names.node_arg(id)
+    }
+
+    /// Whether the node followed `design` at the time of the fact.
+    fn follows(&self, design: Design) -> bool {
+        self.names.designs_at(self.at).has(design)
     }
 }
 

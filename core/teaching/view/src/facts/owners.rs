@@ -2,7 +2,7 @@
 
 use hashslot_base::NodeId;
 use hashslot_message::{Arg, Sentence, plural, sentence};
-use hashslot_node::{EpochSet, Fact, ReplicaReason, UpdateIgnored};
+use hashslot_node::{Design, EpochSet, Fact, ReplicaReason, UpdateIgnored};
 
 use super::{Presenter, Reporter, counts};
 use crate::log::{Line, NOTICE, VERBOSE, WARNING, stale_claim};
@@ -136,6 +136,14 @@ fn slots_moved(
 ) -> Sentence {
     let (node, peer, slots) = (&by.node, by.name(to), counts::slots(count));
     match from.map(|from| by.name(from)) {
+        Some(from) if by.follows(Design::LastClaimWins) && peer != *node => sentence!(
+            "slots-moved-last",
+            "{node} believes the last claim that it heard: {peer} owns {slots} of {from}.",
+            node,
+            from,
+            peer,
+            slots
+        ),
         Some(from) if peer == *node => sentence!(
             "slots-claimed",
             "{node} now owns {slots} of {from}, with epoch {epoch}.",

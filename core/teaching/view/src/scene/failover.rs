@@ -63,7 +63,8 @@ pub(super) fn of(
     nodes: &[NodeScene],
     shards: &[(u16, u16)],
 ) -> Option<Failover> {
-    if nodes.is_empty() || context.stage.seen_by.is_some() {
+    // These are the phases of Redis, some of which a design may lack.
+    if nodes.is_empty() || context.stage.seen_by.is_some() || !context.world.designs().is_redis() {
         return None;
     }
     under_way(context, nodes, shards).or_else(|| finished(context, shards))

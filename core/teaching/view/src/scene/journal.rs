@@ -123,6 +123,7 @@ fn is_indexed(fact: &Fact) -> bool {
             | Fact::ElectionStarted { .. }
             | Fact::ElectionExpired { .. }
             | Fact::ElectionWon { .. }
+            | Fact::DecidedAlone { .. }
             | Fact::VoteGranted { .. }
             | Fact::VoteRefused { .. }
             | Fact::VoteReceived { .. }

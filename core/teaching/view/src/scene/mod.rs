@@ -58,7 +58,7 @@ pub use suspicions::Suspicion;
 
 use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_message::binary_fields;
-use hashslot_node::{Gauges, WorkStatus};
+use hashslot_node::{Designs, Gauges, WorkStatus};
 use hashslot_sim::World;
 use hashslot_sim::actor::Server;
 use hashslot_sim::client::Endpoint;
@@ -128,10 +128,14 @@ pub struct Scene {
     #[doc(hidden)]
     #[serde(skip)]
     pub strangers: Vec<u16>,
+    /// The designs that the nodes follow.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub designs: Designs,
 }
 
 binary_fields!(
-    Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream, strangers
+    Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream, strangers, designs
 );
 
 impl Scene {
@@ -271,6 +275,7 @@ pub fn scene(
         moves: moves::of(&context),
         fetched_map: slot_cache::fetched(&context, moments.journal()),
         shop: shop::of(world, stage),
+        designs: world.designs(),
         empty_machines: world.placement().vacant().map(ToString::to_string).collect(),
         strangers: if stage.seen_by.is_none() { crate::strangers(world) } else { Vec::new() },
         lost_writes,

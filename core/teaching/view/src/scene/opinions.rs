@@ -43,6 +43,8 @@ pub enum Candidacy {
     Expired { votes: u64, needed: u64 },
     /// The link was down for longer than `cluster-replica-validity-factor` allows.
     DataTooOld,
+    /// The replica has taken over without an election, as a design lets it.
+    Unasked,
 }
 
 /// A node's response to a vote request.
@@ -103,6 +105,8 @@ pub(super) fn of(context: &Context, subject: &Subject) -> Opinions {
     let is_needed = master.is_some_and(|master| master.opinion == Opinion::Fail);
     opinions.candidacy = opinions.candidacy.filter(|candidacy| match candidacy {
         Candidacy::Won { .. } => age < RESULT_SHOWN,
+        // It is the finding of an experiment, so it stays.
+        Candidacy::Unasked => true,
         _ => is_needed || age < MANUAL_SHOWN,
     });
     opinions
@@ -152,8 +156,10 @@ fn candidacy_after(before: Option<Candidacy>, fact: &Fact, age: SimDuration) -> 
         Fact::ElectionImpossible { why: ElectionImpossible::DataTooOld { .. }, .. } => {
             Candidacy::DataTooOld
         }
+        Fact::DecidedAlone { .. } => Candidacy::Unasked,
         Fact::BecameMaster { .. } => {
-            return before.filter(|state| matches!(state, Candidacy::Won { .. }));
+            return before
+                .filter(|state| matches!(state, Candidacy::Won { .. } | Candidacy::Unasked));
         }
         Fact::BecameReplica { .. } | Fact::FailoverTimedOut { .. } => return None,
         Fact::Alert(ref alert) => match (alert.signal, alert.figure, before) {

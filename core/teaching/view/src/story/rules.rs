@@ -205,7 +205,10 @@ pub(super) fn weight(fact: &Fact) -> Option<u8> {
         | Fact::HandshakeStarted { .. }
         | Fact::ReplicaOnline { .. } => 1,
         Fact::ReportAdded { .. } | Fact::VoteReceived { .. } | Fact::PeerRoleChanged { .. } => 2,
-        Fact::PfailSet { .. } | Fact::ElectionWon { .. } | Fact::SlotsMoved { .. } => 3,
+        Fact::PfailSet { .. }
+        | Fact::ElectionWon { .. }
+        | Fact::DecidedAlone { .. }
+        | Fact::SlotsMoved { .. } => 3,
         Fact::PeerLearned { .. } | Fact::PartialSyncGranted { .. } | Fact::SlotGiven { .. } => 4,
         Fact::FailSet { .. } | Fact::UpdateSent { .. } => 5,
         Fact::BecameMaster { .. } | Fact::BecameReplica { .. } => 6,

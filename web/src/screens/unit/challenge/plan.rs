@@ -55,6 +55,9 @@ fn sentence(play: &Play) -> Option<Message> {
         (Gesture::Stop, Some(node), _) => message!("Stop {node}", node),
         (Gesture::Start, Some(node), _) => message!("Start {node}", node),
         (Gesture::FailOver, Some(node), _) => message!("Fail over to {node}", node),
+        (Gesture::CutBetween, Some(node), Object::Peer(peer)) => {
+            message!("Cut the link between {node} and {peer}", node, peer = *peer)
+        }
         (Gesture::CutLink | Gesture::CutOff, Some(node), _) => message!("Cut {node} off", node),
         (Gesture::HandOver, ..) => message!("Hand the slot over"),
         (Gesture::Drain, Some(node), _) => message!("Give all slots of {node} away", node),

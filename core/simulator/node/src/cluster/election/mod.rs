@@ -24,6 +24,7 @@
 //! Valkey resets the time of the election in such cases, and when another node wins its epoch.
 
 mod cant_failover;
+mod unasked;
 
 use std::sync::Arc;
 
@@ -33,7 +34,7 @@ use super::Cluster;
 use super::peers::{Flags, MYSELF, PeerIdx};
 use crate::io::bus_message::{Body, Kind, Manual, Message, SharedMessage};
 use crate::io::fact::{ElectionImpossible, EpochSet, Fact, VoteIgnored};
-use crate::server::{BrokenRule, Server};
+use crate::server::{BrokenRule, Design, Server};
 use cant_failover::{CantFailover, LogThrottle};
 
 /// A replica's election state (`failover_auth_*` in `clusterState`).
@@ -62,6 +63,9 @@ impl Cluster {
     /// Runs the failover election, rules 1 to 6 (`clusterHandleSlaveFailover`). Called in every
     /// cron run of a replica and after each vote.
     pub(super) fn handle_replica_failover(&mut self, server: &mut Server) {
+        if !server.profile().designs.has_votes() {
+            return self.take_over_unasked(server);
+        }
         let Some(master) = self.master_to_replace() else {
             self.election.cant_failover.clear();
             return;
@@ -93,7 +97,7 @@ impl Cluster {
             return self.request_failover_auth(server);
         }
         let (have, needed) = (self.election.votes, self.majority());
-        if have < needed {
+        if have < needed && !server.profile().breaks(BrokenRule::ElectsItself) {
             let why = ElectionImpossible::WaitingVotes { have, needed };
             return self.log_cant_failover(master, why, server);
         }
@@ -199,6 +203,9 @@ impl Cluster {
     /// (`clusterGetSlaveRank`). With strict ranks, the smaller id wins a tie.
     fn replica_rank(&self, server: &Server) -> u64 {
         let Some(master) = self.peers.myself().master else { return 0 };
+        if server.follows(Design::NoRank) {
+            return 0;
+        }
         let mine = server.replication().offset();
         let is_strict = server.profile().ranks_are_strict;
         let ahead = |&index: &PeerIdx| {
@@ -271,10 +278,7 @@ impl Cluster {
         let epoch = if cheats { self.epochs.current } else { self.epochs.advance() };
         self.election.epoch = epoch;
         self.election.sent = true;
-        if cheats {
-            self.election.votes = self.majority();
-            self.todo.election = true;
-        }
+        self.todo.election |= cheats;
         let scope = server.out().begin(Fact::ElectionStarted { epoch, needed: self.majority() });
         let message = self.vote_request(server);
         self.broadcast(&message, server);

@@ -221,6 +221,8 @@ pub enum Fact {
     HandshakeRefused { with: Addr },
     /// Slow work, an overflowing buffer or a full disk.
     Work(Work),
+    /// In a design without votes, a replica decided by itself to replace its master.
+    DecidedAlone { master: NodeId },
 }
 
 /// The category of a fact.
@@ -298,6 +300,7 @@ impl Fact {
             | Fact::StateChanged { .. }
             | Fact::StateHeld { .. } => Topic::Failures,
             Fact::ElectionScheduled { .. }
+            | Fact::DecidedAlone { .. }
             | Fact::RankRaised { .. }
             | Fact::ElectionMoved { .. }
             | Fact::ElectionImpossible { .. }

@@ -15,6 +15,7 @@ pub mod bus_rules;
 pub(super) mod command;
 pub mod command_rules;
 mod conf_file;
+pub mod design;
 pub mod failover_rules;
 pub(super) mod identity;
 mod newer;

@@ -11,6 +11,7 @@ use hashslot_store::Dialect;
 use super::broken_rule::BrokenRule;
 use super::bus_rules::BusRules;
 use super::command_rules::CommandRules;
+use super::design::Designs;
 use super::failover_rules::FailoverRules;
 use super::identity::ServerIdentity;
 use super::version::Version;
@@ -129,6 +130,8 @@ pub struct Profile {
     pub hindrance_again_s: u64,
     /// The rule that is broken on purpose, if any, to test that the violation is detected.
     pub broken: Option<BrokenRule>,
+    /// The rules that are replaced by their obvious alternatives.
+    pub designs: Designs,
 }
 
 impl fmt::Debug for Profile {
@@ -191,6 +194,7 @@ impl Profile {
         hindrance_quiet_ms: 5_000,
         hindrance_again_s: 300,
         broken: None,
+        designs: Designs::REDIS,
     };
 
     /// The profile of Redis 8.0.

@@ -177,6 +177,7 @@ fn visit_play(play: &Play, replace: &mut impl FnMut(Operand) -> Operand) -> Play
     }
     match &mut play.object {
         Object::Master(node)
+        | Object::Peer(node)
         | Object::Slots { target: node, .. }
         | Object::Range { target: node, .. } => {
             *node = port_in(replace(Operand::Node(*node)), *node)

@@ -50,6 +50,7 @@ fn refusal_of_step(step: &Step) -> Option<Refusal> {
         | Step::Partition(_)
         | Step::Slow { .. }
         | Step::Drop { .. }
+        | Step::Design(_)
         | Step::Roll { .. } => Some(simulator_only()),
         Step::Work(work) => (!is_repair(work)).then(simulator_only),
         Step::Command { .. }

@@ -53,6 +53,8 @@ pub enum Gesture {
     Replicate,
     /// Lets the time of one move pass.
     Wait,
+    /// Cuts the path between two nodes.
+    CutBetween,
 }
 
 impl Gesture {
@@ -87,7 +89,7 @@ impl fmt::Display for Gesture {
 }
 
 /// The name of each gesture in `tools:`.
-const NAMES: [(&str, Gesture); 20] = [
+const NAMES: [(&str, Gesture); 21] = [
     ("add master", Gesture::AddMaster),
     ("add replica", Gesture::AddReplica),
     ("move slots", Gesture::MoveSlots),
@@ -97,6 +99,7 @@ const NAMES: [(&str, Gesture); 20] = [
     ("start", Gesture::Start),
     ("cut link", Gesture::CutLink),
     ("cut off", Gesture::CutOff),
+    ("cut between", Gesture::CutBetween),
     ("heal", Gesture::Heal),
     ("move key", Gesture::MoveKey),
     ("hand over", Gesture::HandOver),
@@ -191,7 +194,7 @@ impl GestureTool {
         match (self.gesture, &*step.without_address()) {
             (AddMaster | AddReplica, Step::AddNode(_))
             | (Start | Place, Step::Restart { .. })
-            | (CutLink, Step::Cut { .. })
+            | (CutLink | CutBetween, Step::Cut { .. })
             | (CutOff, Step::Partition(_))
             | (Heal, Step::Heal(_))
             | (Place | AddMaster | AddReplica, Step::Machine(MachineStep::Place { .. })) => true,

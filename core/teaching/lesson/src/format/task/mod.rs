@@ -6,6 +6,7 @@
 
 mod challenge;
 mod command;
+mod experiment;
 mod gesture;
 mod measure;
 mod moves;
@@ -24,6 +25,7 @@ use super::{
 pub(crate) use challenge::SlotRole;
 pub use challenge::{Challenge, Decision, DecisionOption, HiddenStep, Star, Way};
 pub use command::{CommandForm, Recipient};
+pub use experiment::Experiment;
 pub use gesture::{Gesture, GestureTool};
 pub(super) use gesture::{nearest_gesture, suggestion};
 pub use measure::{Comparison, Measure};
@@ -84,6 +86,9 @@ pub struct Task {
     /// The further keys of a task that allows the whole terminal.
     #[serde(default)]
     pub terminal: Option<TerminalTask>,
+    /// The designs and the promise, if the task is an experiment.
+    #[serde(default)]
+    pub experiment: Option<Experiment>,
 }
 
 /// A button, or a text field with a button.
@@ -244,6 +249,7 @@ impl Lesson {
     pub fn is_level(&self) -> bool {
         let needs_lesson = |block: &Block| match block {
             Block::Predict(_) | Block::Goal(_) => true,
+            Block::Task(task) => task.experiment.is_some(),
             Block::Quiz(quiz) => quiz.marks == super::Marks::Several,
             _ => false,
         };
@@ -253,6 +259,11 @@ impl Lesson {
     /// Whether the lesson has a task or a challenge.
     pub fn has_tasks(&self) -> bool {
         self.tasks().next().is_some()
+    }
+
+    /// Whether the lesson has a task that is an experiment.
+    pub fn has_experiments(&self) -> bool {
+        self.tasks().any(|task| task.experiment.is_some())
     }
 
     /// Whether the lesson is a workshop: its tasks allow the whole terminal.

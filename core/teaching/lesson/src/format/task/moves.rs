@@ -66,6 +66,8 @@ pub enum Object {
     Slots { target: Port, count: u32 },
     /// The node's `count` slots from `first` on, which go to `target`.
     Range { target: Port, count: u32, first: Slot },
+    /// The other end of a path.
+    Peer(Port),
 }
 
 impl Move {
@@ -136,7 +138,7 @@ fn after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
 fn operands(gesture: Gesture) -> &'static str {
     match gesture {
         Gesture::MoveSlots => " 7000 7001 5461",
-        Gesture::Replicate => " 7004 7001",
+        Gesture::Replicate | Gesture::CutBetween => " 7004 7001",
         Gesture::Place => " 7003 m2",
         Gesture::PowerOff | Gesture::PowerOn => " m1",
         _ if gesture.is_button() => "",
@@ -171,9 +173,10 @@ impl Play {
                 }
             }
             (Replicate, [_, master]) => Object::Master(Port::parse(master)?),
+            (CutBetween, [_, peer]) => Object::Peer(Port::parse(peer)?),
             (Place, &[_, name]) => Object::Machine(name.into()),
             (MoveKey, [node, _, ..]) => Object::Key(operands[node.len()..].trim().into()),
-            (MoveSlots | Replicate | Place, _) => return None,
+            (MoveSlots | Replicate | Place | CutBetween, _) => return None,
             (_, [_]) => Object::None,
             _ => return None,
         };
@@ -190,7 +193,7 @@ impl fmt::Display for Move {
                 match object {
                     Object::None => Ok(()),
                     Object::Key(name) | Object::Machine(name) => write!(f, " {name}"),
-                    Object::Master(master) => write!(f, " {master}"),
+                    Object::Master(other) | Object::Peer(other) => write!(f, " {other}"),
                     Object::Slots { target, count } => write!(f, " {target} {count}"),
                     Object::Range { target, count, first } => {
                         write!(f, " {target} {count} from {first}")

@@ -1,8 +1,9 @@
 //! Parser for `level-task` and `level-challenge` blocks: the text, then `KEY: VALUE` lines.
 
 use hashslot_base::TextError;
-use hashslot_sim::step::{Line, Step};
+use hashslot_sim::step::{Line, Step, parse_designs};
 
+use super::experiment::ExperimentKeys;
 use super::read_challenge::{KEY_NAMES as CHALLENGE_KEYS, LIMIT_DEFAULT};
 use super::terminal::{self, TerminalTask};
 use super::{Challenge, CommandForm, Control, Gesture, Task, TaskCondition, has_blank};
@@ -15,8 +16,10 @@ use crate::format::names::Names;
 use crate::format::predict::read_counter;
 use crate::format::{Block, Markdown, Tool};
 
-const KEY_NAMES: [&str; 10] =
-    ["tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution"];
+const KEY_NAMES: [&str; 12] = [
+    "tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution",
+    "design", "promise",
+];
 
 /// The keys of a task, or of a challenge.
 pub fn key_names(is_challenge: bool) -> Vec<&'static str> {
@@ -28,6 +31,7 @@ struct Draft<'a> {
     parts: Parts<'a>,
     challenge: Option<Challenge>,
     terminal: Option<TerminalTask>,
+    experiment: ExperimentKeys,
     controls: Vec<Control>,
     /// The steps of the controls, whose nodes and clients must exist.
     control_steps: Vec<(SourceLine<'a>, Step)>,
@@ -78,6 +82,7 @@ fn read_task(
         parts: Parts::new(dialect),
         challenge,
         terminal,
+        experiment: ExperimentKeys::default(),
         controls: Vec::new(),
         control_steps: Vec::new(),
         commands: Vec::new(),
@@ -99,8 +104,10 @@ fn read_task(
         names.check(&Line::Step(step), row, diagnostics);
     }
 
-    let task = draft.into_task(fence.line, Markdown::parse(&rows.text));
+    let experiment = std::mem::take(&mut draft.experiment);
+    let mut task = draft.into_task(fence.line, Markdown::parse(&rows.text));
     if !rows.has_errors {
+        task.experiment = experiment.finish(&task, diagnostics);
         check(&task, diagnostics);
     }
     Block::Task(Box::new(task))
@@ -137,9 +144,16 @@ impl<'a> Keys<'a> for Draft<'a> {
             ("command", _) => self.commands.push(CommandForm::parse(value)?),
             ("hide", "pin") => self.hides_pin = true,
             ("hide", "slots") => self.hides_slots = true,
+            ("hide", "redis") => self.experiment.hides_redis = true,
             ("hide", _) => {
-                return Err(whole(value, "this cannot be hidden", "write `slots` or `pin`"));
+                return Err(whole(
+                    value,
+                    "this cannot be hidden",
+                    "write `slots`, `pin` or `redis`",
+                ));
             }
+            ("design", _) => self.experiment.designs = Some(parse_designs(value)?),
+            ("promise", _) => self.experiment.promises.push((row.number, condition(row, value)?)),
             ("clock", "waits") => self.clock_waits = true,
             ("clock", _) => {
                 return Err(whole(value, "the clock cannot do this", "write `clock: waits`"));
@@ -216,6 +230,7 @@ impl Draft<'_> {
             clock_waits: self.clock_waits,
             challenge,
             terminal: self.terminal,
+            experiment: None,
         }
     }
 }

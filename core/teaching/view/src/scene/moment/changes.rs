@@ -1,7 +1,7 @@
 //! The part of a node's state that a fact has changed, or has left as it is for a reason.
 
 use hashslot_base::{NodeId, Slot};
-use hashslot_node::{Fact, Opinion, VoteRefused};
+use hashslot_node::{Design, Fact, Opinion, VoteRefused};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::event::Event;
 use serde::{Deserialize, Serialize};
@@ -92,6 +92,7 @@ fn of_fact(context: &Context, event: &Event, fact: &Fact) -> Option<Change> {
     // The loser's epoch is still in this node's own table.
     let node = &context.world.server(event.id.owner)?.node;
     let claim = |id| Some(Claim { port: port(id)?, epoch: node.peer_view(id)?.config_epoch });
+    let has_duels = !context.world.designs().has(Design::LastClaimWins);
 
     match *fact {
         Fact::PfailSet { peer, .. } | Fact::FailAssumed { peer } => flag(peer, None),
@@ -128,7 +129,7 @@ fn of_fact(context: &Context, event: &Event, fact: &Fact) -> Option<Change> {
         Fact::SlotsMoved { from, to, count, first, epoch } => Some(Change::Owner {
             slots: Some((first, count)),
             winner: Claim { port: port(to)?, epoch },
-            loser: from.and_then(claim).filter(|loser| loser.epoch < epoch),
+            loser: from.and_then(claim).filter(|loser| has_duels && loser.epoch < epoch),
         }),
         Fact::UpdateSent { to, about } => {
             let winner = claim(about)?;
@@ -145,6 +146,7 @@ fn of_fact(context: &Context, event: &Event, fact: &Fact) -> Option<Change> {
         | Fact::ElectionStarted { .. }
         | Fact::VoteReceived { .. }
         | Fact::ElectionWon { .. }
+        | Fact::DecidedAlone { .. }
         | Fact::ElectionExpired { .. }
         | Fact::BecameMaster { .. } => Some(Change::Election),
         Fact::VoteGranted { .. } => Some(Change::Vote),

@@ -1,0 +1,119 @@
+//! Designs: Redis with one rule replaced by its obvious alternative.
+//!
+//! A design runs faithfully, so that a learner can find the fault against which the rule protects.
+//! It sends no message of a mechanism that it lacks. A `BrokenRule`, in
+//! contrast, is a bug that is injected to test the checker.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+/// The obvious alternative to one rule of Redis Cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum Design {
+    /// A replica takes over at its own PFAIL. There are no failure reports, no FAIL and no votes.
+    DecidesAlone,
+    /// A majority is more than half of the masters that a node can reach.
+    CountsTheLiving,
+    /// After FAIL, every replica of the master promotes itself.
+    NoVote,
+    /// The election delay does not depend on the replication offset.
+    NoRank,
+    /// The last claim to a slot wins, whatever its config epoch. Nobody sends UPDATE.
+    LastClaimWins,
+    /// A master in a minority keeps serving.
+    MinorityServes,
+    /// Heartbeats have no gossip section.
+    NoGossip,
+    /// A master serves the keys of any slot.
+    AnyMaster,
+    /// The source of a migration answers for a key that has left.
+    NoAsk,
+    /// The source of a migration answers MOVED in place of ASK.
+    MovedForAsk,
+    /// The target of a migration serves every client, and clients send no ASKING.
+    NoAsking,
+}
+
+impl Design {
+    /// All designs, with the names that users type.
+    pub const ALL: [(&str, Design); 11] = [
+        ("decides-alone", Design::DecidesAlone),
+        ("counts-the-living", Design::CountsTheLiving),
+        ("no-vote", Design::NoVote),
+        ("no-rank", Design::NoRank),
+        ("last-claim-wins", Design::LastClaimWins),
+        ("minority-serves", Design::MinorityServes),
+        ("no-gossip", Design::NoGossip),
+        ("any-master", Design::AnyMaster),
+        ("no-ask", Design::NoAsk),
+        ("moved-for-ask", Design::MovedForAsk),
+        ("no-asking", Design::NoAsking),
+    ];
+
+    /// Looks up a design by its name, ignoring case.
+    pub fn named(name: &str) -> Option<Design> {
+        let found = Design::ALL.iter().find(|(known, _)| known.eq_ignore_ascii_case(name));
+        found.map(|&(_, design)| design)
+    }
+
+    /// The name that users type.
+    pub fn name(self) -> &'static str {
+        Design::ALL[self as usize].0
+    }
+}
+
+/// The designs that are in force. The empty set is Redis.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Designs(u16);
+
+impl Designs {
+    /// No rule is replaced.
+    pub const REDIS: Designs = Designs(0);
+    /// The name of the empty set.
+    pub const REDIS_NAME: &str = "redis";
+
+    /// Whether `design` is in force.
+    pub const fn has(self, design: Design) -> bool {
+        self.0 & (1 << design as u16) != 0
+    }
+
+    /// Whether no rule is replaced.
+    pub const fn is_redis(self) -> bool {
+        self.0 == 0
+    }
+
+    /// Whether a replica needs votes to take over.
+    pub const fn has_votes(self) -> bool {
+        !self.has(Design::DecidesAlone) && !self.has(Design::NoVote)
+    }
+
+    /// This set with `design` added, or removed if it was there.
+    #[must_use]
+    pub const fn toggled(self, design: Design) -> Designs {
+        Designs(self.0 ^ (1 << design as u16))
+    }
+
+    /// The designs, in the order of [`Design::ALL`].
+    pub fn iter(self) -> impl Iterator<Item = Design> {
+        Design::ALL.into_iter().map(|(_, design)| design).filter(move |&design| self.has(design))
+    }
+}
+
+impl FromIterator<Design> for Designs {
+    fn from_iter<I: IntoIterator<Item = Design>>(designs: I) -> Designs {
+        Designs(designs.into_iter().fold(0, |bits, design| bits | (1 << design as u16)))
+    }
+}
+
+/// Writes the names as the step `design` takes them.
+impl fmt::Display for Designs {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.is_redis() {
+            return f.write_str(Designs::REDIS_NAME);
+        }
+        f.write_str(&Vec::from_iter(self.iter().map(Design::name)).join(" "))
+    }
+}

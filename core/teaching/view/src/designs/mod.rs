@@ -1,0 +1,147 @@
+//! The table of the rules that a design can replace, and the comparison of a design with Redis.
+
+mod outcome;
+
+use hashslot_message::{Message, Sentence, message, plural, sentence, translatable};
+pub use hashslot_node::{Design, Designs};
+pub use outcome::Outcomes;
+
+/// A rule of Redis Cluster, with its obvious alternative. The texts are translatable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Rule {
+    /// The design that replaces the rule.
+    pub design: Design,
+    /// The rule, as the label of a switch.
+    pub statement: &'static str,
+    /// What Redis does, in a few words.
+    pub redis: &'static str,
+    /// What the design does, in a few words.
+    pub instead: &'static str,
+    /// The id of the built-in unit that explains the rule.
+    pub lesson: &'static str,
+}
+
+/// The rules, in the order of [`Design::ALL`].
+pub const RULES: [Rule; Design::ALL.len()] = [
+    Rule {
+        design: Design::DecidesAlone,
+        statement: translatable!("A majority must agree on a failure"),
+        redis: translatable!("a majority decides"),
+        instead: translatable!("the replica decides alone"),
+        lesson: "is-it-really-dead",
+    },
+    Rule {
+        design: Design::CountsTheLiving,
+        statement: translatable!("A majority counts silent masters too"),
+        redis: translatable!("all masters count"),
+        instead: translatable!("only masters that answer count"),
+        lesson: "is-it-really-dead",
+    },
+    Rule {
+        design: Design::NoVote,
+        statement: translatable!("A replica must win a vote"),
+        redis: translatable!("a vote picks one replica"),
+        instead: translatable!("every replica promotes itself"),
+        lesson: "a-master-dies",
+    },
+    Rule {
+        design: Design::NoRank,
+        statement: translatable!("The replica with the most data goes first"),
+        redis: translatable!("the best copy goes first"),
+        instead: translatable!("any replica may go first"),
+        lesson: "a-master-dies",
+    },
+    Rule {
+        design: Design::LastClaimWins,
+        statement: translatable!("The newer claim to a slot wins"),
+        redis: translatable!("the newer claim wins"),
+        instead: translatable!("the last claim to arrive wins"),
+        lesson: "split-brain",
+    },
+    Rule {
+        design: Design::MinorityServes,
+        statement: translatable!("A master that is cut off stops selling"),
+        redis: translatable!("a minority stops"),
+        instead: translatable!("a minority keeps selling"),
+        lesson: "split-brain",
+    },
+    Rule {
+        design: Design::NoGossip,
+        statement: translatable!("Pings carry news of other nodes"),
+        redis: translatable!("pings carry news"),
+        instead: translatable!("pings carry no news"),
+        lesson: "gossip",
+    },
+    Rule {
+        design: Design::AnyMaster,
+        statement: translatable!("Only its owner serves a key"),
+        redis: translatable!("one owner for each key"),
+        instead: translatable!("any master takes any key"),
+        lesson: "redirects",
+    },
+    Rule {
+        design: Design::NoAsk,
+        statement: translatable!("A moved key is answered with ASK"),
+        redis: translatable!("the old owner sends you on"),
+        instead: translatable!("the old owner answers itself"),
+        lesson: "moving-slots",
+    },
+    Rule {
+        design: Design::MovedForAsk,
+        statement: translatable!("A redirect during a move holds only once"),
+        redis: translatable!("ASK holds only once"),
+        instead: translatable!("every redirect is MOVED"),
+        lesson: "moving-slots",
+    },
+    Rule {
+        design: Design::NoAsking,
+        statement: translatable!("The new owner waits for ASKING"),
+        redis: translatable!("the new owner needs ASKING"),
+        instead: translatable!("the new owner serves everybody"),
+        lesson: "moving-slots",
+    },
+];
+
+/// The heading of one side of an experiment.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Heading {
+    /// "Our design" or "Redis".
+    pub name: Message,
+    /// The rule in which the sides differ, if there is one to name.
+    pub rule: Option<Message>,
+}
+
+impl Heading {
+    /// The heading of a cluster that follows `designs`.
+    pub fn of(designs: Designs) -> Heading {
+        if designs.is_redis() {
+            return Heading::of_redis(designs);
+        }
+        Heading { name: message!("Our design"), rule: Some(alternative(designs)) }
+    }
+
+    /// The heading of the Redis that stands beside `designs`.
+    pub fn of_redis(designs: Designs) -> Heading {
+        let rule = only_rule(designs).map(|rule| Message::plain(rule.redis));
+        Heading { name: Message::verbatim("Redis"), rule }
+    }
+}
+
+/// The sentence with which Why says that it explains a design; `None` for Redis.
+pub fn disclaimer(designs: Designs) -> Option<Sentence> {
+    let rule = (!designs.is_redis()).then(|| alternative(designs))?;
+    Some(sentence!("not-redis", "This cluster is not Redis: {rule}.", rule))
+}
+
+fn alternative(designs: Designs) -> Message {
+    match only_rule(designs) {
+        Some(rule) => Message::plain(rule.instead),
+        None => plural!(designs.iter().count(), "{count} rule is off", "{count} rules are off"),
+    }
+}
+
+fn only_rule(designs: Designs) -> Option<&'static Rule> {
+    let mut rules = RULES.iter().filter(|rule| designs.has(rule.design));
+    rules.next().filter(|_| rules.next().is_none())
+}

@@ -1,0 +1,106 @@
+//! Each design does its harm, and Redis under the same steps keeps a bound.
+
+use hashslot_core::node::Design;
+use hashslot_core::sim::Session;
+use hashslot_core::sim::session::{Twin, printed};
+
+use super::Case;
+
+const SEEDS: u64 = 20;
+
+/// The harm of a run, from the trace position of its last command on.
+type Harm = fn(&Session, Option<usize>) -> u64;
+
+/// Requires a harm of at least `least` in exactly `share` seeds, and of at most `bound` on Redis in
+/// all of them.
+#[track_caller]
+fn check(design: Design, harm: Harm, (least, share): (u64, usize), bound: u64) {
+    let harms = |seed| {
+        let session = Case::of(design).play(seed);
+        let twin = Twin::of(&session).unwrap();
+        let command = |side: usize| twin.last_command().map(|positions| positions[side]);
+        (harm(&session, command(0)), harm(twin.session(), command(1)))
+    };
+    let (ours, redis): (Vec<u64>, Vec<u64>) = (1..=SEEDS).map(harms).unzip();
+
+    let harmed = ours.iter().filter(|&&harm| harm >= least).count();
+    assert_eq!(harmed, share, "the design: {ours:?}, Redis: {redis:?}");
+    assert!(redis.iter().all(|&harm| harm <= bound), "Redis: {redis:?}");
+    assert!(bound < least);
+}
+
+fn lost(session: &Session, _: Option<usize>) -> u64 {
+    session.world().requests().sales().total().lost
+}
+
+fn turned_away(session: &Session, _: Option<usize>) -> u64 {
+    session.world().requests().sales().total().turned_away
+}
+
+/// The sales that the old master has confirmed while it was cut off. None of them survives.
+fn sold_apart(session: &Session, _: Option<usize>) -> u64 {
+    let lines = printed(session.world(), session.trace(), 0);
+    assert_eq!(session.clone().execute("7004> GET user:1").unwrap(), "(nil)");
+    lines.iter().filter(|line| line.starts_with("(integer)")).count() as u64
+}
+
+/// 1 if the last command has not returned `value`.
+fn misses(session: &Session, command: Option<usize>, value: &str) -> u64 {
+    let lines = printed(session.world(), session.trace(), command.unwrap());
+    u64::from(lines.last().unwrap() != value)
+}
+
+#[test]
+fn a_replica_that_decides_alone_loses_orders_at_a_broken_link() {
+    check(Design::DecidesAlone, lost, (30, 20), 0);
+}
+
+#[test]
+fn both_sides_of_a_split_elect_if_only_the_living_count() {
+    check(Design::CountsTheLiving, lost, (300, 20), 100);
+}
+
+#[test]
+fn without_a_vote_two_replicas_can_both_take_over() {
+    check(Design::NoVote, lost, (50, 13), 0);
+}
+
+#[test]
+fn without_ranks_a_stale_replica_can_win() {
+    check(Design::NoRank, lost, (20, 13), 0);
+}
+
+#[test]
+fn an_old_master_wrecks_its_shard_if_the_last_claim_wins() {
+    check(Design::LastClaimWins, turned_away, (300, 20), 150);
+}
+
+#[test]
+fn a_minority_that_serves_loses_all_that_it_sells() {
+    check(Design::MinorityServes, sold_apart, (30, 20), 9);
+}
+
+#[test]
+fn without_gossip_a_dead_master_is_never_replaced() {
+    check(Design::NoGossip, turned_away, (250, 20), 150);
+}
+
+#[test]
+fn a_key_has_two_values_if_any_master_takes_it() {
+    check(Design::AnyMaster, |run, at| misses(run, at, "\"bob\""), (1, 20), 0);
+}
+
+#[test]
+fn without_ask_a_key_that_has_moved_is_missing() {
+    check(Design::NoAsk, |run, at| misses(run, at, "\"1\""), (1, 20), 0);
+}
+
+#[test]
+fn a_client_bounces_if_ask_is_moved() {
+    check(Design::MovedForAsk, |run, at| misses(run, at, "\"1\""), (1, 20), 0);
+}
+
+#[test]
+fn without_asking_a_key_that_has_not_moved_is_missing() {
+    check(Design::NoAsking, |run, at| misses(run, at, "\"2\""), (1, 20), 0);
+}

@@ -1,0 +1,80 @@
+//! The picture of Redis beside a design. It takes no input, since every step happens on both sides.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use hashslot_lab::experiment::RedisSide;
+use hashslot_stage::{
+    LayoutPlan, LevelOverlay, Picture, Snapshot, Sources, StageSetup, visible_messages,
+};
+use yew::prelude::*;
+
+use super::canvas::{Animator, Canvas};
+use super::{BrowserFonts, Handlers, projection, snapshot, start_customers, use_size};
+use crate::browser::locale;
+
+#[derive(Properties, PartialEq)]
+pub struct Props {
+    pub side: Arc<RedisSide>,
+    /// The properties of the design's stage, whose layers and nodes this one shows too.
+    pub original: super::Props,
+}
+
+#[component]
+pub fn Mirror(Props { side, original }: &Props) -> Html {
+    let root = use_node_ref();
+    let is_projected = original.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
+    let (size, _) = projection::of(use_size(&root), is_projected, true);
+    let sky = use_memo((), |()| Animator::default());
+    let flowing = use_mut_ref(Vec::new);
+
+    let identity = original.lesson.as_ref().map(|lesson| Arc::as_ptr(lesson) as usize);
+    let setup =
+        use_memo(identity, |_| original.lesson.as_ref().map(|it| StageSetup::of(it, false)));
+    let framing = original.framing.as_ref();
+
+    let inputs = original.shown.as_ref().zip((*setup).as_ref()).map(|(shown, setup)| {
+        let initial = framing.and_then(|framing| framing.layers).unwrap_or(setup.layers);
+        let layers = projection::layers(original.layers.unwrap_or(initial), Some(shown));
+        let snapshot = Snapshot { stage: &side.stage, scene: &side.scene, ..snapshot(shown) };
+        let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, layers)
+            .limited_to(framing.map_or(&[], |framing| &framing.nodes));
+        (shown, snapshot, layers, plan.for_side())
+    });
+    let layout = use_memo(inputs.as_ref().map(|(.., plan)| plan.clone()).zip(size), |inputs| {
+        inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))
+    });
+
+    let (Some((shown, snapshot, layers, _)), Some(layout), Some(lesson)) =
+        (inputs, &*layout, &original.lesson)
+    else {
+        return html! { <div class="stage" ref={root} /> };
+    };
+    let overlay = LevelOverlay {
+        shows_witnesses: true,
+        is_waiting: shown.is_caught_up,
+        ..LevelOverlay::default()
+    };
+    let staging = (&lesson.front.staging, layers);
+    let sources = Sources {
+        messages: &visible_messages(&side.scene, layers),
+        level: shown.level.as_ref().map(|_| &overlay),
+        ..Sources::new(&snapshot, staging, layout, locale::current(), &BrowserFonts)
+    };
+    let picture = Picture::of(&sources);
+    if *flowing.borrow() != picture.lanes() {
+        flowing.replace(picture.lanes().to_vec());
+        start_customers(&sky, &side.scene, shown.passed, &picture);
+    }
+
+    let drawing = picture.draw(&sources);
+    html! {
+        <div class="stage" ref={root}>
+            <Canvas sky={(*sky).clone()} size={layout.size} />
+            <svg id="redis-stage" class={drawing.class} viewBox={drawing.view_box} role="group"
+                aria-label={drawing.description}>
+                { Handlers::default().html(drawing.content) }
+            </svg>
+        </div>
+    }
+}
