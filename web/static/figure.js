@@ -145,7 +145,8 @@ class LiveFigure {
     try {
       await load();
       const position = this.position().join("|");
-      const isNarrow = narrow.matches;
+      // The column of a lesson is narrow on any screen.
+      const isNarrow = narrow.matches || this.root.closest(".lesson .lesson-figure") !== null;
       const time = isTick && this.isPlaying ? [["elapse", TICK_MS]] : [];
       const calls = [...time, ...this.queue.splice(0), ["frame", isNarrow]];
       this.show(await this.engine.call(calls), isNarrow, position);

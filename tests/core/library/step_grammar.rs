@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hashslot_core::base::{SimDuration, Slot, quote_arg, split_args};
+use hashslot_core::node::Design;
 use hashslot_core::node::Version;
 use hashslot_core::sim::condition::{Condition, Opinion};
 use hashslot_core::sim::redis_cli::Filter;
@@ -141,6 +142,8 @@ fn any_network_step() -> impl Strategy<Value = Step> {
             way
         }),
         Just(Step::Undrop),
+        proptest::sample::subsequence(Design::ALL.map(|(_, it)| it).to_vec(), 0..=3)
+            .prop_map(|designs| Step::Design(designs.into_iter().collect())),
     ]
 }
 

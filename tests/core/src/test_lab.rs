@@ -2,7 +2,8 @@
 //! app, and JSON, as for other clients of a served cluster.
 
 use hashslot_core::base::SimDuration;
-use hashslot_core::lab::{Lab, Request, RequestKind, Response, ResponseKind, ViewState};
+use hashslot_core::lab::level::LevelRequest;
+use hashslot_core::lab::{Lab, Pause, Request, RequestKind, Response, ResponseKind, ViewState};
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::view::ProcessStatus;
 
@@ -137,9 +138,13 @@ impl TestLab {
         self.shown(RequestKind::Seek { elapsed: SimDuration::MAX })
     }
 
-    /// Performs the lesson's next action, answering any question with `option`.
+    /// Performs the lesson's next action, answering any question with `option`. A task is skipped.
     pub fn advance(&mut self, shown: &ViewState, option: usize) -> ViewState {
         match &shown.lesson.ask {
+            _ if shown.experiment.is_some() && shown.lesson.pause == Pause::Away => {
+                self.shown(RequestKind::BackToLesson)
+            }
+            RunnerRequest::Task { .. } => self.shown(RequestKind::Level(LevelRequest::Skip)),
             RunnerRequest::Predict { .. } => self.shown(RequestKind::Choose { option }),
             RunnerRequest::Quiz { .. } => {
                 self.shown(RequestKind::ChooseAll { options: vec![option] })

@@ -5,7 +5,7 @@
 //! view, and neither output nor failure marks are ahead of the stage. The page offers the same
 //! actions as a native lab.
 
-use hashslot_core::lab::{BUILTIN_LESSONS, Player};
+use hashslot_core::lab::{BUILTIN_LESSONS, BuiltinLesson, Player};
 use hashslot_core::lesson::Lesson;
 use hashslot_tests::browser::{Browser, CliServer, FileServer, Screen, Theme};
 
@@ -43,7 +43,7 @@ async fn a_sample_is_played_event_by_event() {
 #[tokio::test]
 #[ignore = "make conformance runs it"]
 async fn slow_the_others_are_played_event_by_event() {
-    for lesson in BUILTIN_LESSONS.iter().filter(|lesson| !SAMPLE.contains(&lesson.id)) {
+    for lesson in without_tasks().filter(|lesson| !SAMPLE.contains(&lesson.id)) {
         play(lesson.id).await;
     }
 }
@@ -58,4 +58,10 @@ async fn play(id: &str) {
     let faults = page.inspect_lesson(id, screen).await;
     assert!(faults.is_empty(), "{}", faults.join("\n"));
     page.assert_clean().await;
+}
+
+/// The lessons that the drivers of this file, `pictures` and `devices` can play. Those with tasks
+/// are played by `experiments`, and inspected by `layout`.
+pub fn without_tasks() -> impl Iterator<Item = &'static BuiltinLesson> {
+    BUILTIN_LESSONS.iter().filter(|it| !Lesson::parse(it.file, it.source).unwrap().has_tasks())
 }

@@ -3,16 +3,17 @@
 //! `.ci/run` plays one lesson with each device. `make conformance` plays all with the keyboard
 //! and a third each with mouse and touch, and `make soak` all with every device.
 
-use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_tests::browser::{Browser, CliServer, InputDevice, Theme, play_lesson};
 use hashslot_tests::seeds;
+
+use super::all_lessons::without_tasks;
 
 /// Plays the lesson `usual`, and in the longer runs also those whose index `is_turn` accepts.
 async fn play(device: InputDevice, theme: Theme, usual: &str, is_turn: fn(usize) -> bool) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
     let is_soak = std::env::var_os("HASHSLOT_SCRIPTS").is_some();
-    let further = BUILTIN_LESSONS.iter().enumerate().filter(|&(index, lesson)| {
+    let further = without_tasks().enumerate().filter(|&(index, lesson)| {
         lesson.id != usual && (is_soak || seeds::is_thorough() && is_turn(index))
     });
     for id in [usual].into_iter().chain(further.map(|(_, lesson)| lesson.id)) {

@@ -9,14 +9,14 @@ use super::level_player::node;
 const HAS_COVER: &str = "return document.querySelector('#stage').textContent.includes('hidden');";
 
 /// Plays what the last action has started, and reads up to the next one.
-async fn watch(page: &Page) {
+pub async fn watch(page: &Page) {
     page.settle().await;
     page.tick_until_found("main[data-playing=false]").await;
     page.wait_until_stable().await;
     page.read_on().await;
 }
 
-async fn press(page: &Page, selector: &str) {
+pub async fn press(page: &Page, selector: &str) {
     page.click(selector).await;
     watch(page).await;
 }

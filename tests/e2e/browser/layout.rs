@@ -62,7 +62,7 @@ async fn inspect(screen: Screen, usual: &[&str]) {
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_phone() {
-    inspect(Screen::PHONE, &["redirects", "your-first-cluster"]).await;
+    inspect(Screen::PHONE, &["redirects", "your-first-cluster", "is-it-really-dead"]).await;
 }
 
 #[tokio::test]
@@ -77,5 +77,9 @@ async fn nothing_is_covered_on_a_laptop() {
 
 #[tokio::test]
 async fn nothing_is_covered_in_the_full_screen_of_a_laptop() {
-    inspect(Screen { width: 1366, height: 768 }, &["gossip", "sell-the-seat-twice"]).await;
+    inspect(
+        Screen { width: 1366, height: 768 },
+        &["gossip", "sell-the-seat-twice", "is-it-really-dead"],
+    )
+    .await;
 }

@@ -16,6 +16,7 @@ mod doctor;
 mod door;
 mod editor;
 mod every_block;
+mod experiments;
 mod forming;
 mod frames;
 mod goals;

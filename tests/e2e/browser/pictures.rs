@@ -1,10 +1,11 @@
 //! The picture checks of `all_lessons` at further sizes. `.ci/run` inspects one lesson at all
 //! sizes. `make conformance` inspects every lesson at all sizes, in Chromium and in Firefox.
 
-use hashslot_core::lab::BUILTIN_LESSONS;
 use hashslot_tests::browser::{Browser, CliServer, FileServer, Firefox, Screen, Theme};
 use hashslot_tests::seeds;
 use serde_json::json;
+
+use super::all_lessons::without_tasks;
 
 const SCREENS: [Screen; 3] = [Screen::DESKTOP, Screen::LAPTOP, Screen::PHONE];
 const AT_ALL_SIZES: &str = "first-five-minutes";
@@ -19,7 +20,7 @@ async fn inspect(shift: usize) {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let mut faults = Vec::new();
-    for (index, lesson) in BUILTIN_LESSONS.iter().enumerate() {
+    for (index, lesson) in without_tasks().enumerate() {
         if lesson.id == AT_ALL_SIZES || seeds::is_thorough() {
             let screen = usual_screen(index + shift);
             let theme = [Theme::Light, Theme::Dark][index % 2];
@@ -53,7 +54,7 @@ fn slow_pictures_are_readable_in_firefox() {
     let mut faults = Vec::new();
     // A Firefox window is at least 500 px wide.
     for screen in [Screen::DESKTOP, Screen::LAPTOP, Screen { width: 500, ..Screen::PHONE }] {
-        for lesson in BUILTIN_LESSONS {
+        for lesson in without_tasks() {
             let found = firefox.inspect_lesson(&server.url, lesson.id, screen);
             faults.extend(found.into_iter().map(|fault| format!("{} px, {fault}", screen.width)));
         }

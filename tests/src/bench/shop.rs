@@ -1,4 +1,5 @@
-//! The days of the challenges in the web app: the time to compute one, and its frame rate.
+//! The days of the challenges in the web app: the time to compute one, and its frame rate. Also
+//! the frame rate of an experiment.
 //!
 //! Each challenge that is prepared is opened through a link, with its solution as the plan.
 
@@ -57,7 +58,40 @@ pub async fn measure() -> Option<Vec<Measurement>> {
             measures.push(Measurement::new(name("frames a second"), rate, "1/s", goal));
         }
     }
+    measures.push(measure_experiment(&server).await?);
     Some(measures)
+}
+
+/// JavaScript that watches an experiment again, and measures the frames drawn while it plays.
+const WATCH_AGAIN: &str = "
+    window.rate = null;
+    const frame = () => new Promise(requestAnimationFrame);
+    const isPlaying = () => document.querySelector('main').dataset.playing === 'true';
+    (async () => {
+        await new Promise((resolve) => setTimeout(resolve, 1000));
+        document.querySelector('#replay').click();
+        while (!isPlaying()) await frame();
+        const began = performance.now();
+        let frames = 0;
+        for (; isPlaying(); frames += 1) await frame();
+        window.rate = frames / ((performance.now() - began) / 1000);
+    })();
+    return true;";
+
+/// The frame rate of a design beside Redis, each with its shop.
+async fn measure_experiment(server: &CliServer) -> Option<Measurement> {
+    let mut twin = Twin::of_lesson("is-it-really-dead");
+    twin.play_until(|shown| shown.lesson.verdicts.len() == 2);
+    twin.request(RequestKind::CatchUp);
+
+    let (browser, url) = (Browser::start().await?, format!("{}#{}", server.url, twin.link()));
+    let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
+    page.find("#redis-stage .shop").await;
+    page.evaluate(WATCH_AGAIN).await;
+    tokio::time::sleep(std::time::Duration::from_secs(12)).await;
+
+    let rate = page.wait_for_value("return window.rate;").await.as_f64()?.round();
+    Some(Measurement::new("two clusters: frames a second", rate, "1/s", Goal::AtLeast(60.0)))
 }
 
 /// Returns a link to the solved plan of a level; `None` if its challenge is operated.

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hashslot_core::base::SimDuration;
+use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_core::node::Opinion;
@@ -86,6 +87,10 @@ impl Twin {
                 return &self.shown;
             }
             match ask {
+                _ if self.shown.lesson.pause == Pause::Away => {
+                    self.request(RequestKind::BackToLesson)
+                }
+                RunnerRequest::Task { .. } => self.request(RequestKind::Level(LevelRequest::Skip)),
                 RunnerRequest::Predict { .. } => self.request(RequestKind::Choose { option: 0 }),
                 RunnerRequest::Quiz { .. } => {
                     self.request(RequestKind::ChooseAll { options: vec![0] })

@@ -57,6 +57,8 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
     };
     let designs = scene.designs;
     Some(match Detection::of(stage, scene, master)? {
+        // Under a design, a master that is cut off may well serve its own side.
+        _ if !designs.is_redis() && master.truth == ProcessStatus::Running => return None,
         _ if !stage.nodes.iter().any(can_take_over) && !designs.is_redis() => {
             message!("{node} does not answer, and no replica can take over.", node)
         }

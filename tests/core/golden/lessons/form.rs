@@ -42,11 +42,11 @@ fn assert_no_three_presses_in_a_row(lesson: &Lesson) {
 }
 
 fn is_question(block: &Block) -> bool {
-    matches!(block, Block::Predict(_))
+    matches!(block, Block::Predict(_) | Block::Task(_))
 }
 
 pub fn goals(lesson: &Lesson) -> usize {
-    lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_))).count()
+    lesson.blocks.iter().filter(|block| matches!(block, Block::Goal(_) | Block::Task(_))).count()
 }
 
 fn prose_words(blocks: &[Block]) -> usize {

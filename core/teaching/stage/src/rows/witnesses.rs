@@ -31,8 +31,9 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         [] => contradiction(sources, node),
         [only] => Some(doubt(only, scene)),
         _ => {
-            let text = plural!(own.len(), "misses {count} master", "misses {count} masters");
-            let short = message!("misses {count}", count = own.len());
+            let text =
+                plural!(own.len(), "cannot hear {count} master", "cannot hear {count} masters");
+            let short = message!("{count} are silent", count = own.len());
             Some(Row::tag(RANK, Tone::Warn, text).or(short))
         }
     };
@@ -58,7 +59,8 @@ fn doubt(suspicion: &Suspicion, scene: &NodeScene) -> Row {
     let node = Arg::Node(suspicion.peer);
     match (suspicion.flag, suspicion.waited) {
         (Opinion::Fail, _) => {
-            Row::tag(RANK, Tone::Bad, message!("gave up on {node}", node)).or(message!("gave up"))
+            Row::tag(RANK, Tone::Bad, message!("says that {node} has failed", node))
+                .or(message!("{node} failed", node))
         }
         (Opinion::Ok, Some(waited)) => {
             let parts = (waited.millis(), scene.opinions.timeout_ms);
