@@ -190,15 +190,10 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
     }
 
     let report = |found: finding::Finding| Finding::in_full(&found, context);
-    let mut status = status(&cluster, asked, &names);
-    if let Some(disclaimer) = view::designs::disclaimer(designs) {
-        let (key, sentences) = (status.key.clone(), disclaimer.message().clone());
-        status = Sentence::keyed(key, sentences.then(status.message().clone()));
-    }
     Some(Diagnosis {
         node: node.number(),
         elapsed: session.world().elapsed(),
-        status,
+        status: status(&cluster, asked, &names),
         finding: failed.map(|it| Finding::of_command(it, &past)).or(answer.main.map(report)),
         other_finding: answer.other.map(report),
         impact: answer.impact.iter().map(describe_impact).collect(),
@@ -206,7 +201,7 @@ pub fn diagnose(session: &Session, node: Port) -> Option<Diagnosis> {
         last_change: change.map_or_else(Vec::new, |at| Reason::chain(session, &names, at)),
         experiment,
         next_failure,
-        notes,
+        notes: view::designs::disclaimer(designs).into_iter().chain(notes).collect(),
     })
 }
 

@@ -19,7 +19,8 @@ const DEFAULT_LAG: SimDuration = SimDuration::from_secs(10);
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let mut rows = Vec::new();
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
-    if sources.is_plain() && sources.level.is_some_and(|level| level.shows_witnesses) {
+    let shows_witnesses = sources.level.is_some_and(|level| level.shows_witnesses);
+    if sources.is_plain() && shows_witnesses {
         rows.extend(witnesses::rows(sources, node, scene));
     } else if sources.is_plain() && owns_slots {
         rows.extend(
@@ -49,6 +50,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if let RoleOnStage::Replica { of: Some(master) } = node.role
         && sources.layout.has_zones
         && sources.is_narrow()
+        && !shows_witnesses
     {
         rows.push(Row::plain(6, message!("of {master}", master = Arg::Node(master))));
     }

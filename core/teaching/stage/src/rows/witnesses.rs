@@ -49,10 +49,19 @@ fn doubts<'a>(
     scene.suspicions.iter().filter(move |one| {
         let matters = match node.role {
             RoleOnStage::Replica { of } => of == Some(one.peer),
-            _ => stage.ring.iter().any(|arc| arc.owner == Some(one.peer)),
+            _ => serves_slots(stage, one.peer),
         };
         matters && (one.is_waiting() || one.flag != Opinion::Ok)
     })
+}
+
+/// Whether the node at `port` owns slots, or runs and believes so. A master that was replaced
+/// after its death does neither.
+fn serves_slots(stage: &Stage, port: u16) -> bool {
+    let claims = |node: &NodeOnStage| {
+        node.port == port && node.truth == ProcessStatus::Running && !node.slots.is_empty()
+    };
+    stage.ring.iter().any(|arc| arc.owner == Some(port)) || stage.nodes.iter().any(claims)
 }
 
 fn doubt(suspicion: &Suspicion, scene: &NodeScene) -> Row {
