@@ -27,6 +27,11 @@ fn played(lesson: Lesson) -> Player {
         player.play_to_pause();
         let observation = match player.next() {
             RunnerRequest::Done => return player,
+            RunnerRequest::Task { .. } => {
+                player.skip_task().unwrap();
+                player.back_to_lesson();
+                continue;
+            }
             RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. } => {
                 Observation::ChosenAll(Vec::new())
             }

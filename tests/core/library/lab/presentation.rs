@@ -146,3 +146,18 @@ fn an_incident_has_no_turns() {
     let start = RequestKind::Present(PresentRequest::Start(Opening::AtStart));
     assert!(TestLab::at("after-the-sale").hint(start).contains("only a lesson or a level"));
 }
+
+#[test]
+fn the_chapter_is_presented_to_a_class_with_votes_and_with_redis_beside_its_designs() {
+    let mut lab = presenting("is-it-really-dead", Opening::ForClass);
+    let turns = forward_to(&mut lab, |content| *content == Content::End);
+    let count = |holds: fn(&ViewState) -> bool| turns.iter().filter(|turn| holds(turn)).count();
+
+    let votes = count(|it| matches!(content(it), Content::Question { asking: Asking::Voted, .. }));
+    let comparisons = count(|turn| {
+        let has_redis = turn.experiment.as_ref().is_some_and(|it| it.redis.is_some());
+        has_redis && matches!(content(turn), Content::Moment { .. })
+    });
+    assert_eq!((votes, comparisons), (2, 2));
+    assert_eq!(turns.len(), 55);
+}

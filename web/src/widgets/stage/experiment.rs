@@ -71,7 +71,8 @@ pub fn ExperimentPanel(props: &Props) -> Html {
 fn heading(heading: &Heading) -> Html {
     html! {
         <p class="side-heading">
-            <b>{ render(&heading.name) }</b>{ " " }<span>{ heading.rule.as_ref().map(render) }</span>
+            <b>{ render(&heading.name) }</b>{ " " }
+            <span>{ heading.rule.as_ref().map(render) }</span>
         </p>
     }
 }

@@ -35,8 +35,12 @@ impl Workspace {
             _ => true,
         };
         let kept = (0..story.len()).filter(|&index| is_kept(index)).map(|index| story[index]);
-        let stops = kept.map(|(position, event)| (position, event.at)).collect();
+        let mut stops = Vec::from_iter(kept.map(|(position, event)| (position, event.at)));
 
+        // A chapter's prose tells the steps in between, and has many turns of its own.
+        if self.player.lesson().has_experiments() {
+            stops.retain(|&(position, _)| moments.is_moment(position));
+        }
         thinned(stops, |position| moments.is_moment(position))
     }
 

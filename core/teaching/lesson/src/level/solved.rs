@@ -17,7 +17,8 @@ const MARGIN: SimDuration = SimDuration::from_secs(4);
 impl Lesson {
     /// Returns the lesson with a `lab` block in place of each task: the steps of its solution, and
     /// the waits after them. A step that meets a reply condition is expected to print that reply.
-    /// A challenge is left out, since it has another cluster, and so is an experiment. A shell line becomes its steps.
+    /// A challenge is left out, since it has another cluster, and so is an experiment. A shell
+    /// line becomes its steps.
     #[must_use]
     pub fn solved(&self) -> Lesson {
         let mut solved = self.clone();

@@ -26,7 +26,7 @@ pub struct Sides {
 }
 
 impl Sides {
-    /// Shares `width` between two pictures of this `height`, or gives it to each if they are stacked.
+    /// Shares `width` between two pictures of this `height`. Stacked pictures each get all of it.
     pub fn new(width: f64, height: f64, is_stacked: bool) -> Sides {
         let count = if is_stacked { 1.0 } else { 2.0 };
         let width = (width - MARGIN * (count + 1.0)) / count;

@@ -214,7 +214,7 @@ impl LayoutPlan {
     /// Leaves out the bar of slots and the bands below the nodes, as one side of an experiment does.
     #[must_use]
     pub fn for_side(mut self) -> LayoutPlan {
-        // Without customers, a design is about the slots. Above machines, their lanes need the bar.
+        // Without customers, a design is about the slots. The lanes of machines need the bar, too.
         self.options.has_bar &= !self.options.has_shop || self.options.has_zones;
         self.options.is_side = true;
         self.options.has_phases = false;

@@ -76,7 +76,8 @@ impl Outcomes {
             _ if design.lost != redis.lost => plural!(
                 design.lost,
                 "Our design lost {count} confirmed order. With the same steps, Redis lost {other}.",
-                "Our design lost {count} confirmed orders. With the same steps, Redis lost {other}.",
+                "Our design lost {count} confirmed orders. With the same steps, \
+                 Redis lost {other}.",
                 other = redis.lost
             ),
             _ if design.turned_away != redis.turned_away => plural!(

@@ -1,8 +1,8 @@
 //! Fault injection: protocol rules that can be broken on purpose.
 //!
 //! A check that never fails may be unable to fail. So a test breaks a rule and verifies that an
-//! invariant, or the comparison with a real cluster, detects it. To show why a rule exists, a lesson
-//! uses a [`Design`](super::design::Design).
+//! invariant, or the comparison with a real cluster, detects it. To show why a rule exists, a
+//! lesson uses a [`Design`](super::design::Design).
 
 use serde::{Deserialize, Serialize};
 
