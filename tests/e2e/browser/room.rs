@@ -31,7 +31,7 @@ async fn a_teacher_presents_a_unit_of_a_plan_tries_an_idea_and_records_nothing()
     page.click("a[href$='read/teach/index.html']").await;
     page.find("#plan-90").await;
     assert_accessible(&page, "teachers").await;
-    let link = "return document.querySelector('[href$=\"plan=90#lesson=redirects\"]').href;";
+    let link = "return document.querySelector('[href$=\"plan=failover#lesson=redirects\"]').href;";
     page.goto(page.evaluate(link).await.as_str().unwrap()).await;
 
     page.page_down_to(".poll").await;

@@ -77,11 +77,11 @@ pub fn use_course(built_in: &Rc<Vec<LessonInfo>>) -> (Rc<Vec<Entry>>, Callback<V
     (if own.is_empty() && !is_in_class() { built_in } else { (*own).clone() }, on_course)
 }
 
-/// The plan that the address names, as in `?plan=90`.
+/// The plan that the address names, as in `?plan=failover`.
 fn chosen_plan() -> Option<&'static Plan> {
     let query = window().location().search().ok()?;
-    let minutes = query.split(['?', '&']).find_map(|pair| pair.strip_prefix("plan="))?;
-    Plan::find(minutes.parse().ok()?)
+    let name = query.split(['?', '&']).find_map(|pair| pair.strip_prefix("plan="))?;
+    Plan::named(name)
 }
 
 /// The units and the homework of a plan, as one list like a teacher's course.

@@ -49,8 +49,11 @@ pub const BUILTIN_INCIDENTS: &[BuiltinLesson] = &index::<{ INCIDENTS.len() }>(IN
 pub const BUILTIN_WORKSHOPS: &[BuiltinLesson] = &index::<{ WORKSHOPS.len() }>(WORKSHOPS);
 
 /// The lessons whose text is translated: the chapters, and those to which the levels link.
-const TRANSLATED: [&str; 12] = [
+const TRANSLATED: [&str; 15] = [
+    "how-news-travels",
     "is-it-really-dead",
+    "which-replica-takes-over",
+    "both-sides-keep-selling",
     "hash-slots",
     "redirects",
     "replication",

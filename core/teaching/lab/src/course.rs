@@ -21,8 +21,11 @@ pub const CHAPTERS: &[Chapter] = &[
         title: translatable!("When a node fails"),
         lessons: &[
             "replication",
-            "gossip",
+            "how-news-travels",
             "is-it-really-dead",
+            "which-replica-takes-over",
+            "both-sides-keep-selling",
+            "gossip",
             "failure-detection",
             "a-master-dies",
             "planned-failover",

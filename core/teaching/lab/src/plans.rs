@@ -6,7 +6,9 @@ use crate::BuiltinLesson;
 
 /// A plan for one class.
 pub struct Plan {
-    /// The length of the class, which also names the plan. What the units leave is for questions.
+    /// The name in an address, as in `?plan=distributed-systems`.
+    pub name: &'static str,
+    /// The length of the class. What the units leave is for questions.
     pub minutes: u32,
     /// The plan's title.
     pub title: &'static str,
@@ -30,6 +32,7 @@ pub enum Way {
 /// The plans, from the shortest.
 pub const PLANS: &[Plan] = &[
     Plan {
+        name: "introduction",
         minutes: 45,
         title: translatable!("What a cluster does"),
         aims: &[
@@ -50,6 +53,7 @@ pub const PLANS: &[Plan] = &[
         homework: &["sell-the-seat-twice", "move-a-slot", "after-the-sale"],
     },
     Plan {
+        name: "failover",
         minutes: 90,
         title: translatable!("Slots, redirects and a failover"),
         aims: &[
@@ -74,6 +78,28 @@ pub const PLANS: &[Plan] = &[
         homework: &["your-first-cluster"],
     },
     Plan {
+        name: "distributed-systems",
+        minutes: 90,
+        title: translatable!("How a cluster agrees, for a course on distributed systems"),
+        aims: &[
+            translatable!("Explain how gossip spreads news without a leader, and what it costs."),
+            translatable!("Say why a timeout cannot prove a failure, and why a majority decides."),
+            translatable!("Show why an election has at most one winner in each epoch."),
+            translatable!("Say which writes a split network loses, and how Raft differs."),
+        ],
+        units: &[
+            ("one-server-is-too-small", Way::Presented),
+            ("where-is-my-key", Way::Presented),
+            ("why-slots", Way::Presented),
+            ("how-news-travels", Way::Presented),
+            ("is-it-really-dead", Way::Played),
+            ("which-replica-takes-over", Way::Presented),
+            ("both-sides-keep-selling", Way::Played),
+        ],
+        homework: &["why-three-masters", "lose-a-write", "sell-the-seat-twice"],
+    },
+    Plan {
+        name: "hands-on",
         minutes: 180,
         title: translatable!("Build a cluster, break it and grow it"),
         aims: &[
@@ -103,7 +129,13 @@ pub const PLANS: &[Plan] = &[
 ];
 
 impl Plan {
-    /// The plan for a class of this length.
+    /// The plan with this name. Released links name a plan by its minutes, which works too.
+    pub fn named(name: &str) -> Option<&'static Plan> {
+        let by_name = PLANS.iter().find(|plan| plan.name.eq_ignore_ascii_case(name));
+        by_name.or_else(|| Plan::find(name.parse().ok()?))
+    }
+
+    /// The first plan for a class of this length.
     pub fn find(minutes: u32) -> Option<&'static Plan> {
         PLANS.iter().find(|plan| plan.minutes == minutes)
     }
@@ -149,6 +181,18 @@ mod tests {
                 assert!(front(id).needs.iter().all(|needed| is_earlier(needed)), "{id}");
             }
         }
+    }
+
+    #[test]
+    fn a_plan_is_found_by_its_name_and_by_the_minutes_of_released_links() {
+        let found = |name| Plan::named(name).map(|plan| plan.name);
+        for plan in PLANS {
+            assert_eq!(found(plan.name), Some(plan.name));
+        }
+        assert_eq!(
+            ["45", "90", "180", "60"].map(found),
+            [Some("introduction"), Some("failover"), Some("hands-on"), None]
+        );
     }
 
     #[test]

@@ -192,6 +192,11 @@ impl<'a> Sources<'a> {
         self.level.is_some() && !self.layers.has(Layer::Opinions)
     }
 
+    /// Whether no layer shows what the nodes hold or believe: only clients and messages.
+    pub(crate) fn has_bare_cards(&self) -> bool {
+        self.layers.iter().all(|layer| matches!(layer, Layer::Clients | Layer::Messages))
+    }
+
     /// The moment that the caption tells; `None` in a plain picture, which has its own captions.
     pub(crate) fn moment(&self) -> Option<&'a Moment> {
         let is_covered = |moment| self.cover.is_some_and(|cover| cover.conceals(moment));

@@ -23,7 +23,7 @@ use crate::client::slot_cache::SlotCache;
 use crate::client::{ClientEffect, ClientInput, Endpoint};
 use crate::directory::Hosts;
 use crate::requests::{Outcome, Refusal, Request};
-pub use crate::step::{Limit, ReadFrom, ShopStep};
+pub use crate::step::{Limit, MapRefresh, ReadFrom, ShopStep};
 use arrivals::Arrivals;
 use calls::{Call, Customer};
 use pool::Pool;
@@ -49,6 +49,8 @@ pub struct Settings {
     pub reads: ReadFrom,
     /// The requests per second that each server can take.
     pub capacity: Option<u32>,
+    /// When the slot map is fetched again.
+    pub map: MapRefresh,
 }
 
 impl Default for Settings {
@@ -61,6 +63,7 @@ impl Default for Settings {
             wait_timeout: ShopStep::WAIT_DEFAULT,
             reads: ReadFrom::Masters,
             capacity: None,
+            map: MapRefresh::Periodic,
         }
     }
 }
@@ -178,6 +181,7 @@ impl Shop {
             }
             ShopStep::Reads(from) => self.settings.reads = from,
             ShopStep::Capacity(rate) => self.settings.capacity = rate,
+            ShopStep::Map(refresh) => self.settings.map = refresh,
         }
     }
 
@@ -189,7 +193,8 @@ impl Shop {
 
     fn refresh_due(&self) -> Option<Time> {
         let is_awaited = !self.parked.is_empty();
-        (is_awaited || self.is_open()).then(|| self.router.refresh_due(is_awaited))
+        let is_wanted = self.settings.map == MapRefresh::Periodic || self.router.doubts_map();
+        (is_awaited || is_wanted && self.is_open()).then(|| self.router.refresh_due(is_awaited))
     }
 
     pub(crate) fn handle(&mut self, now: Time, input: ClientInput, out: &mut Vec<ClientEffect>) {

@@ -45,6 +45,11 @@ impl Router {
         self.asked_at.map_or(Time::ZERO, |at| at + gap)
     }
 
+    /// Whether no map was asked for yet, or a node has failed since.
+    pub fn doubts_map(&self) -> bool {
+        self.asked_at.is_none() || self.suspect.is_some()
+    }
+
     /// Returns the node to ask for the map: after a failure, another one than before.
     pub fn begin_refresh(&mut self, is_awaited: bool, now: Time) -> Endpoint {
         let suspect = self.suspect.take();

@@ -30,6 +30,8 @@ pub enum ShopStep {
     Reads(ReadFrom),
     /// Limits the requests per second to each server.
     Capacity(Option<u32>),
+    /// Chooses when the slot map is fetched again.
+    Map(MapRefresh),
 }
 
 /// When the shop closes by itself.
@@ -48,6 +50,16 @@ pub enum ReadFrom {
     Masters,
     /// The master of the slot and its replicas.
     Replicas,
+}
+
+/// When the shop fetches the slot map again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum MapRefresh {
+    /// Twice a second, and after an error.
+    Periodic,
+    /// Only after an error or a redirect, so it keeps using a replaced master that answers.
+    Lazy,
 }
 
 impl ShopStep {
@@ -88,6 +100,8 @@ impl ShopStep {
             ShopStep::Reads(ReadFrom::Replicas) => f.write_str("reads replicas"),
             ShopStep::Capacity(Some(rate)) => write!(f, "capacity {rate}/s"),
             ShopStep::Capacity(None) => f.write_str("capacity none"),
+            ShopStep::Map(MapRefresh::Periodic) => f.write_str("map periodic"),
+            ShopStep::Map(MapRefresh::Lazy) => f.write_str("map lazy"),
         }
     }
 }
@@ -95,7 +109,7 @@ impl ShopStep {
 type Parser<T> = fn(&mut Scan) -> Result<T, TextError>;
 
 /// Each action with the usage and the parser of its arguments.
-const ACTIONS: [(&str, &str, Parser<ShopStep>); 8] = [
+const ACTIONS: [(&str, &str, Parser<ShopStep>); 9] = [
     ("open", " RATE/s [for SPAN | for N customers]", open),
     ("close", "", |_| Ok(ShopStep::Close)),
     ("order", " COMMAND", |scan| command(scan).map(ShopStep::Order)),
@@ -111,6 +125,10 @@ const ACTIONS: [(&str, &str, Parser<ShopStep>); 8] = [
         scan.choice("role", &roles).map(ShopStep::Reads)
     }),
     ("capacity", " RATE/s|none", |scan| or_none(scan, rate).map(ShopStep::Capacity)),
+    ("map", " periodic|lazy", |scan| {
+        let ways = [("periodic", MapRefresh::Periodic), ("lazy", MapRefresh::Lazy)];
+        scan.choice("way", &ways).map(ShopStep::Map)
+    }),
 ];
 
 pub(super) fn parse(scan: &mut Scan) -> Result<Line, TextError> {

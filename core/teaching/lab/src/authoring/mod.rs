@@ -109,8 +109,13 @@ pub fn check(text: &str) -> Report {
         mistakes,
         has_other_output: findings.iter().any(is_output),
         samples: samples::find(text),
-        warnings: [lesson.syntax_warnings(), player.unintended_answers(), player.needless_steps()]
-            .concat(),
+        warnings: [
+            lesson.syntax_warnings(),
+            player.unintended_answers(),
+            player.needless_steps(),
+            player.settling_tasks(),
+        ]
+        .concat(),
     }
 }
 

@@ -54,7 +54,8 @@ impl Player {
     pub fn warnings_with(&self, effort: Option<Effort>) -> Vec<Diagnostic> {
         let lesson = self.lesson();
         let unfair = effort.map(|effort| lesson.attack(effort)).unwrap_or_default();
-        let of_run = [self.unintended_answers(), self.needless_steps()].concat();
+        let of_run =
+            [self.unintended_answers(), self.needless_steps(), self.settling_tasks()].concat();
         sorted([lesson.warnings(), of_run, unfair].concat())
     }
 
@@ -62,6 +63,12 @@ impl Player {
     #[doc(hidden)]
     pub fn needless_steps(&self) -> Vec<Diagnostic> {
         self.needless.iter().map(|finding| finding.diagnostic(self.lesson())).collect()
+    }
+
+    /// Returns a warning for each tested task that begins on a cluster which is still settling.
+    #[doc(hidden)]
+    pub fn settling_tasks(&self) -> Vec<Diagnostic> {
+        self.settling.iter().map(|finding| finding.diagnostic(self.lesson())).collect()
     }
 
     #[doc(hidden)]

@@ -62,6 +62,8 @@ pub enum TaskFlaw {
     HarmsRedis,
     /// A promise of an experiment is false on Redis. Its number there, if it has one.
     PromiseBroken(Option<u64>),
+    /// The cluster would still change by itself when the task begins. This is only a warning.
+    Settling,
 }
 
 impl TaskFlaw {
@@ -77,6 +79,12 @@ impl TaskFlaw {
             TaskFlaw::Idle => (
                 "this task is done by waiting",
                 "add a condition that is not true by itself".into(),
+            ),
+            TaskFlaw::Settling => (
+                "this task begins while the cluster is still settling",
+                "the learner would take those changes for the result of their move: wait in a \
+                 `lab setup` block above, or write `begins: settling` if that is the point"
+                    .into(),
             ),
             TaskFlaw::Missed => (
                 "the solution does not finish this task",

@@ -176,6 +176,7 @@ fn name_of(measure: Measure) -> Message {
         Measure::MovedKeys => message!("Keys that you moved"),
         Measure::WritesBehind => message!("Writes that a replica lacks"),
         Measure::SpreadMillis => message!("Milliseconds until all nodes had the news"),
+        Measure::PingsPerSecond => message!("Pings per second"),
         Measure::Members => message!("Nodes that the cluster lists"),
         Measure::UnservedSlots => message!("Slots without a running master"),
         Measure::FewestSlots => message!("Slots on the smallest master"),

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use hashslot_base::{SLOT_COUNT, SlotSet, slot_of_key};
-use hashslot_node::Node;
+use hashslot_base::{SLOT_COUNT, SimDuration, SlotSet, slot_of_key};
+use hashslot_node::{Kind, Node};
+use hashslot_sim::session::bus_capture::capture;
 use hashslot_sim::step::{Domain, Port};
 use hashslot_sim::{Session, World};
 use hashslot_view as view;
@@ -88,6 +89,7 @@ impl Evidence<'_> {
             Measure::MostRequests => most_requests(self.session),
             Measure::WritesBehind => writes_behind(world),
             Measure::SpreadMillis => spread_millis(self.session).unwrap_or(u64::MAX),
+            Measure::PingsPerSecond => pings_per_second(self.session),
             Measure::Sold => sales.sold,
             Measure::TurnedAway => sales.turned_away,
             Measure::Unconfirmed => sales.unconfirmed,
@@ -182,6 +184,16 @@ fn spread_millis(session: &Session) -> Option<u64> {
     let mut index = view::Milestones::default();
     index.read(session.trace());
     Some(view::mesh::Mesh::of(session, &index, None)?.completed()?.millis())
+}
+
+/// Pings come in waves, so they are averaged over two waves of the default node timeout.
+fn pings_per_second(session: &Session) -> u64 {
+    const SECONDS: u64 = 15;
+
+    let now = session.now();
+    let deliveries = capture(session, now, now + SimDuration::from_secs(SECONDS));
+    let pings = count(deliveries.iter().filter(|it| it.message.kind() == Kind::Ping));
+    (pings + SECONDS / 2) / SECONDS
 }
 
 fn most_memory(world: &World) -> u64 {

@@ -183,8 +183,10 @@ impl Board<'_> {
         match gesture {
             Gesture::Stop | Gesture::Ask => plain_if(true),
             Gesture::AddReplica => plain_if(node.is_master() && !is_stranger(node)),
-            Gesture::CutLink | Gesture::CutOff => {
-                plain_if(roles.cuts().all(|from| from != port.number()))
+            Gesture::CutLink => plain_if(roles.cuts().all(|from| from != port.number())),
+            Gesture::CutOff => {
+                let cut = roles.cuts().filter(|&from| from == port.number()).count();
+                plain_if(cut + 1 < roles.ports().count())
             }
             Gesture::CutBetween => roles.peers_of(port, node).map(Object::Peer).collect(),
             Gesture::FailOver => plain_if(!node.is_master()),

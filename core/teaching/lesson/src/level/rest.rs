@@ -38,6 +38,11 @@ fn signatures(world: &World) -> Vec<Signature> {
     running.map(|(.., server)| signature(&server.node)).collect()
 }
 
+/// Whether some node's state differs between two moments of a run.
+pub fn has_changed(before: &World, after: &World) -> bool {
+    signatures(before) != signatures(after)
+}
+
 /// Simulates a copy of `world`, and returns the time until its last state change, plus a margin.
 pub fn time_to_rest(world: &World) -> SimDuration {
     let quiet = QUIET_MIN.max(failure_timeout(world) * 3);

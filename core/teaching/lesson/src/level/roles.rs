@@ -55,14 +55,14 @@ impl<'a> Roles<'a> {
     }
 
     /// The nodes whose path to `node` matters in a failover, and is not cut: the other masters, and
-    /// its own replicas.
+    /// the replicas of its shard.
     pub fn peers_of(self, port: Port, node: &Node) -> impl Iterator<Item = Port> {
         let faults = hashslot_view::stage(self.0).faults;
         let is_cut = move |other: Port| {
             faults.iter().any(|it| it.is_cut && [it.from, it.to] == [port.number(), other.number()])
         };
 
-        let id = node.known_as();
+        let id = node.master().unwrap_or(node.known_as());
         let peers = self.live().filter(move |(_, it)| it.is_master() || it.master() == Some(id));
         peers.map(|(other, _)| other).filter(move |&other| other != port && !is_cut(other))
     }

@@ -3,9 +3,11 @@
 use hashslot_base::SimDuration;
 
 use super::Player;
-use crate::format::{Challenge, Finding, Flaw, Move, Task, TaskCondition, TaskFlaw, WrittenMove};
+use crate::format::{
+    Block, Challenge, Finding, Flaw, Move, Task, TaskCondition, TaskFlaw, WrittenMove,
+};
 use crate::judge::shortfall;
-use crate::level::{Score, evidence};
+use crate::level::{Score, evidence, has_changed};
 use crate::{Observation, Refusal};
 
 /// The time for which a test waits to see that a task does not finish by itself.
@@ -32,6 +34,10 @@ impl Player {
         let (block, flaw) = (self.block(), |flaw| Finding::Task { line: task.line, flaw });
         let mut idle = self.session.clone();
         idle.run_for(IDLE_WAIT);
+        if !self.may_begin_settling(task) && has_changed(self.session.world(), idle.world()) {
+            self.settling.push(flaw(TaskFlaw::Settling));
+        }
+
         let is_idle = [&self.session, &idle]
             .into_iter()
             .any(|session| task.wanted.iter().all(|wanted| evidence(session, &[]).holds(wanted)));
@@ -43,6 +49,16 @@ impl Player {
             Ok(()) => found.extend(self.flaws_of_promise(task, self.actions_in(block))),
         }
         found
+    }
+
+    /// Whether the author has said that the cluster may still be changing when `task` begins: with
+    /// `begins: settling`, or by holding the clock in the task before it.
+    fn may_begin_settling(&self, task: &Task) -> bool {
+        let lesson = self.lesson();
+        let is_step =
+            |block: &usize| matches!(lesson.blocks[*block], Block::Lab(_) | Block::Task(_));
+        let previous = (0..self.block()).rfind(is_step).and_then(|block| lesson.task(block));
+        task.begins_settling || previous.is_some_and(Task::holds_clock)
     }
 
     /// Explains the first condition of `task` that its solution has left unmet.

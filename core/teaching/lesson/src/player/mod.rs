@@ -92,6 +92,8 @@ pub struct Player {
     pub(crate) shell_steps: BTreeMap<usize, Vec<Played>>,
     /// The steps of solutions that a test has found to come after their goal is reached.
     pub(crate) needless: Vec<Finding>,
+    /// The tasks that a test has found to begin on a cluster which is still settling.
+    pub(crate) settling: Vec<Finding>,
     /// The hints that a test adds to the diagnostics of its failed steps.
     pub(crate) hints: Vec<crate::checks::hints::Hint>,
     /// The translatable form of each branch's name, keyed by the English name.
@@ -134,6 +136,7 @@ impl Player {
             guide,
             shell_steps: BTreeMap::new(),
             needless: Vec::new(),
+            settling: Vec::new(),
             hints: Vec::new(),
             branch_labels: [SOLUTION, experiment::EXPERIMENT]
                 .map(|name| (name.to_owned(), Message::plain(name)))
@@ -189,6 +192,7 @@ impl Player {
             guide: self.guide.clone(),
             shell_steps: self.shell_steps.clone(),
             needless: Vec::new(),
+            settling: Vec::new(),
             hints: Vec::new(),
             branch_labels: self.branch_labels.clone(),
         })

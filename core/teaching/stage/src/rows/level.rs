@@ -6,7 +6,7 @@ use hashslot_view::scene::{Candidacy, NodeScene, Vote};
 use hashslot_view::shop::ShopState;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
-use super::{Kind, Row, Tone, node_name, opinions, part_of, time, verbatim, witnesses};
+use super::{Kind, Row, Tone, node_name, opinions, part_of, table, time, verbatim, witnesses};
 use crate::draw::role_name;
 use crate::failure::Detection;
 use crate::{Sources, duration};
@@ -20,7 +20,9 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let mut rows = Vec::new();
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
     let shows_witnesses = sources.level.is_some_and(|level| level.shows_witnesses);
-    if sources.is_plain() && shows_witnesses {
+    if sources.has_bare_cards() && shows_witnesses {
+        return table::rows(sources, node, scene);
+    } else if sources.is_plain() && shows_witnesses {
         rows.extend(witnesses::rows(sources, node, scene));
     } else if sources.is_plain() && owns_slots {
         rows.extend(
@@ -63,7 +65,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if sources.layers.has(Layer::Keys) && scene.keys.count == 0 && scene.keys.chips.is_empty() {
         rows.push(Row::plain(20, message!("no keys")));
     }
-    if sources.layers.iter().all(|layer| matches!(layer, Layer::Clients | Layer::Messages)) {
+    if sources.has_bare_cards() {
         rows.push(Row::new(Kind::Key("covered"), 20, message!("keys"), Some(verbatim("?"))));
     }
     rows

@@ -28,6 +28,7 @@ mod row;
 mod shop;
 mod slot_map;
 mod suspicions;
+mod table;
 mod witnesses;
 mod work;
 

@@ -49,7 +49,11 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     if let Some(owner) = successor.filter(|_| !is_planned || sources.level.is_none()).map(Arg::Node)
     {
         let row = Row::tag(1, Tone::Bad, message!("same slots as {owner}", owner));
-        rows.push(row.or(message!("old master")));
+        let candidacy = sources.scene.node(node.port).and_then(|scene| scene.opinions.candidacy);
+        rows.push(match candidacy {
+            Some(Candidacy::Unasked) => row.or(message!("second master")),
+            _ => row.or(message!("old master")),
+        });
     }
     if node.role == RoleOnStage::Sentinel {
         let is_watched =

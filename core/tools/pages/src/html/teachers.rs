@@ -25,7 +25,7 @@ pub fn teachers(site: &Site) -> String {
             p.lead { (about) }
             ul.plan-index {
                 @for plan in PLANS {
-                    li { a href={ "#plan-" (plan.minutes) } {
+                    li { a href={ "#plan-" (plan.name) } {
                         b { (t!(site, "{minutes} minutes", minutes = plan.minutes)) }
                         " " (plain(site, plan.title))
                     } }
@@ -78,13 +78,16 @@ fn how_to(site: &Site) -> Markup {
 }
 
 fn plan(site: &Site, plan: &Plan) -> Markup {
-    let minutes = plan.minutes;
+    let Plan { name, minutes, .. } = *plan;
     let (first, used) = (plan.units[0].0, plan.minutes_of_first(plan.units.len()));
-    let present = |id: &str| format!("{ROOT}index.html?present&plan={minutes}#lesson={id}");
+    let present = |id: &str| format!("{ROOT}index.html?present&plan={name}#lesson={id}");
     let names = Vec::from_iter(plan.ids().filter_map(BuiltinLesson::find).map(short_name));
+
+    // Released links lead to a plan by its minutes.
+    let is_first = Plan::find(minutes).is_some_and(|first| first.name == name);
     html! {
-        section.plan {
-            (prose::heading(site, 2, &format!("plan-{minutes}"), &html! {
+        section.plan id=[is_first.then(|| format!("plan-{minutes}"))] {
+            (prose::heading(site, 2, &format!("plan-{name}"), &html! {
                 (t!(site, "{minutes} minutes: {title}", minutes, title = plain(site, plan.title)))
             }))
             p { (t!(site, "Afterwards, your students can do this:")) }
@@ -95,7 +98,7 @@ fn plan(site: &Site, plan: &Plan) -> Markup {
                 }
             }
             p.for-students {
-                a href={ (ROOT) "index.html?plan=" (minutes) "#lesson=" (first) } {
+                a href={ (ROOT) "index.html?plan=" (name) "#lesson=" (first) } {
                     (t!(site, "The link for your students"))
                 }
                 " " (t!(site, "leads them through these units and the homework."))

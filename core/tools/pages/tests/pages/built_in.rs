@@ -70,7 +70,7 @@ fn the_page_of_an_error_has_the_repair_for_each_of_its_wordings() {
 fn teachers_get_each_plan_and_the_notes_of_each_unit() {
     let html = &FILES["read/teach/index.html"];
     for plan in hashslot_lab::plans::PLANS {
-        let start = format!("plan={}#lesson={}", plan.minutes, plan.units[0].0);
+        let start = format!("plan={}#lesson={}", plan.name, plan.units[0].0);
         assert!(
             html.contains(&format!("?{start}")) && html.contains(&format!("present&amp;{start}"))
         );

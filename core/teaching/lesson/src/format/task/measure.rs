@@ -79,6 +79,8 @@ pub enum Measure {
     MostKeysInSlot,
     /// The greatest config epoch of a running master.
     HighestEpoch,
+    /// The pings that all nodes will send per second, if no further step is taken.
+    PingsPerSecond,
 }
 
 impl Measure {
@@ -146,7 +148,7 @@ const OF_NODE: [(&str, OfNode); 4] = [
     ("stopped", Measure::Stopped),
 ];
 
-const NAMES: [(&str, Measure); 30] = [
+const NAMES: [(&str, Measure); 31] = [
     ("nodes", Measure::Nodes),
     ("masters", Measure::Masters),
     ("replicas", Measure::Replicas),
@@ -171,6 +173,7 @@ const NAMES: [(&str, Measure); 30] = [
     ("moved keys", Measure::MovedKeys),
     ("writes behind", Measure::WritesBehind),
     ("spread ms", Measure::SpreadMillis),
+    ("pings per second", Measure::PingsPerSecond),
     ("members", Measure::Members),
     ("unserved slots", Measure::UnservedSlots),
     ("fewest slots", Measure::FewestSlots),

@@ -89,6 +89,9 @@ pub struct Task {
     /// The designs and the promise, if the task is an experiment.
     #[serde(default)]
     pub experiment: Option<Experiment>,
+    /// Whether the author wants the task to begin while the cluster is still changing.
+    #[serde(default)]
+    pub begins_settling: bool,
 }
 
 /// A button, or a text field with a button.
@@ -140,6 +143,12 @@ impl Task {
     /// The number that the learner must read from their own cluster, in a workshop.
     pub fn number(&self) -> Option<Measure> {
         self.terminal.as_ref()?.number
+    }
+
+    /// Whether the task may leave the lesson's run in the middle of a change.
+    pub(crate) fn holds_clock(&self) -> bool {
+        let has_pace = self.terminal.as_ref().is_some_and(|terminal| terminal.pace.is_some());
+        self.experiment.is_none() && (self.clock_waits || has_pace)
     }
 
     /// Whether the task offers something that only the terminal can do.

@@ -16,9 +16,9 @@ use crate::format::names::Names;
 use crate::format::predict::read_counter;
 use crate::format::{Block, Markdown, Tool};
 
-const KEY_NAMES: [&str; 12] = [
+const KEY_NAMES: [&str; 13] = [
     "tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution",
-    "design", "promise",
+    "design", "promise", "begins",
 ];
 
 /// The keys of a task, or of a challenge.
@@ -39,6 +39,7 @@ struct Draft<'a> {
     hides_slots: bool,
     hides_pin: bool,
     clock_waits: bool,
+    begins_settling: bool,
 }
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
@@ -89,6 +90,7 @@ fn read_task(
         hides_slots: false,
         hides_pin: false,
         clock_waits: false,
+        begins_settling: false,
     };
     let rows = read_rows(fence, &syntax, &mut draft, diagnostics);
 
@@ -157,6 +159,10 @@ impl<'a> Keys<'a> for Draft<'a> {
             ("clock", "waits") => self.clock_waits = true,
             ("clock", _) => {
                 return Err(whole(value, "the clock cannot do this", "write `clock: waits`"));
+            }
+            ("begins", "settling") => self.begins_settling = true,
+            ("begins", _) => {
+                return Err(whole(value, "a task cannot begin so", "write `begins: settling`"));
             }
             _ => return self.parts.read_value(key, row, value),
         }
@@ -231,6 +237,7 @@ impl Draft<'_> {
             challenge,
             terminal: self.terminal,
             experiment: None,
+            begins_settling: self.begins_settling,
         }
     }
 }

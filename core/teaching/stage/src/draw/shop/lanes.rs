@@ -76,13 +76,16 @@ pub fn lanes(sources: &Sources) -> Vec<Lane> {
     lanes
 }
 
-/// The lane to a node that serves slots of another: a replica, or the target of ASK.
+/// The lane to a node that serves slots of another: a replica, the target of ASK, or a master
+/// that does not know that it was replaced.
 fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane> {
     let (layout, open) = (sources.layout, &sources.scene.node(node.port)?.keys.open);
     let is_reader = node.role != RoleOnStage::Master && sources.scene.shop.as_ref()?.uses_replicas;
+    let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
+    let is_replaced = node.role == RoleOnStage::Master && !node.slots.is_empty() && !owns_slots;
     let is_here = |visit: &&Visit| {
         let is_asked = open.iter().any(|open| open.is_importing && Some(open.slot) == visit.slot);
-        visit.node == Some(node.port) && (is_reader || is_asked)
+        visit.node == Some(node.port) && (is_reader || is_asked || is_replaced)
     };
     let trunk = lanes.iter().find(|lane| lane.visits.iter().any(|visit| is_here(&visit)))?;
     let spot = *layout.spots.get(&node.port)?;

@@ -1,0 +1,54 @@
+//! The rows of a chapter about gossip: a node's own table, with one row for each entry.
+
+use hashslot_message::{Arg, message, plural};
+use hashslot_view::scene::NodeScene;
+use hashslot_view::{NodeOnStage, ProcessStatus};
+
+use super::{Row, Tone, node_name};
+use crate::Sources;
+
+const RANK: u8 = 9;
+/// A complete table with more entries than this would not fit a card, and is summed up.
+const ENTRIES_MAX: usize = 4;
+
+pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
+    let knows = &scene.opinions.knows;
+    if node.truth == ProcessStatus::Gone {
+        return Vec::new();
+    }
+    if knows.is_empty() {
+        return vec![Row::tag(RANK, Tone::Warn, message!("knows nobody")).or(message!("alone"))];
+    }
+
+    // A node that nobody has introduced is missing from no table.
+    let is_member = |other: &&NodeOnStage| {
+        let has_peers = |it: &NodeScene| !it.opinions.knows.is_empty();
+        !other.slots.is_empty() || sources.scene.node(other.port).is_some_and(has_peers)
+    };
+    let others = sources.stage.nodes.iter().filter(|other| other.port != node.port);
+    let (known, missing): (Vec<_>, Vec<_>) =
+        others.filter(is_member).partition(|other| knows.contains(&other.port));
+    if missing.is_empty() && known.len() > ENTRIES_MAX {
+        let text = plural!(known.len(), "knows the {count} other", "knows all {count} others");
+        return vec![Row::plain(RANK, text).or(message!("knows all"))];
+    }
+
+    // Several gaps would push the entries off the card.
+    let gap = missing.first().filter(|_| missing.len() == 1).map(|other| {
+        let node = Arg::Node(other.port);
+        Row::tag(RANK, Tone::Bad, message!("does not know {node}", node))
+            .or(message!("no {node}", node))
+    });
+    known.into_iter().map(|other| entry(node, other)).chain(gap).collect()
+}
+
+/// Gossip names a peer, but only the peer's own messages tell its slots.
+fn entry(own: &NodeOnStage, peer: &NodeOnStage) -> Row {
+    let node = Arg::Node(peer.port);
+    let view = peer.opinions.iter().find(|view| view.by == own.port);
+    match view.is_some_and(|view| view.heard_ago_ms().is_none()) && !peer.slots.is_empty() {
+        true => Row::tag(RANK, Tone::Warn, message!("{node}: slots unknown", node))
+            .or(message!("{node}: ?", node)),
+        false => Row::plain(RANK, message!("knows {node}", node)).or(node_name(peer.port)),
+    }
+}
