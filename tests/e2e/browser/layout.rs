@@ -72,7 +72,7 @@ async fn nothing_is_covered_on_a_small_phone() {
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_laptop() {
-    inspect(Screen::LAPTOP, &["a-master-dies"]).await;
+    inspect(Screen::LAPTOP, &["a-master-dies", "how-news-travels"]).await;
 }
 
 #[tokio::test]

@@ -1,5 +1,6 @@
 //! The designs: the harm of each, what it says about itself, and the Redis that runs beside it.
 
+mod chapters;
 mod experiments;
 mod harms;
 mod narration;

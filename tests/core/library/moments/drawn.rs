@@ -117,7 +117,7 @@ impl Viewer {
         self.shown.scene.moment.as_ref().map(|it| it.caption.english()).unwrap_or_default()
     }
 
-    fn snapshot(&self) -> Snapshot<'_> {
+    pub fn snapshot(&self) -> Snapshot<'_> {
         let ViewState { stage, scene, ports, cli_at, .. } = &self.shown;
         let first_port = ports.first().copied().unwrap_or_default();
         Snapshot { stage, scene, first_port, cli_at: *cli_at, is_sandbox: false, key_slots: &[] }

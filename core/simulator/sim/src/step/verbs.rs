@@ -115,7 +115,8 @@ pub const VERBS: &[Verb] = verbs![
         or: $ workload off",
         "$ workload 50/s keys 100",
         "clients write and read by themselves", workload;
-    "shop", "$ shop open|close|order|browse|numbers|wait|reads|capacity|map ...", "$ shop open 30/s",
+    "shop", "$ shop open|close|order|browse|numbers|wait|reads|capacity|map ...",
+    "$ shop open 30/s",
         "customers arrive, whether or not the cluster answers", shop::parse;
     "design", "$ design NAME... | redis", "$ design decides-alone",
         "replaces rules of Redis by their obvious alternatives", design::parse;

@@ -211,7 +211,7 @@ impl LayoutPlan {
         self
     }
 
-    /// Leaves out the bar of slots and the bands below the nodes, as one side of an experiment does.
+    /// Leaves out the bar of slots and the bands below the nodes, for one side of an experiment.
     #[must_use]
     pub fn for_side(mut self) -> LayoutPlan {
         // Without customers, a design is about the slots. The lanes of machines need the bar, too.
