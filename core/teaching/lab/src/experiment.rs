@@ -59,7 +59,7 @@ impl Workspace {
             }
         };
         if block.is_none() && designs.is_redis() {
-            self.twin = TwinCache::default();
+            *self.twin = TwinCache::default();
             return;
         }
 
@@ -69,7 +69,7 @@ impl Workspace {
     }
 
     fn redis_side(&mut self, is_task: bool) -> Option<RedisSide> {
-        let TwinCache { twin, milestones } = &mut self.twin;
+        let TwinCache { twin, milestones } = &mut *self.twin;
         if Twin::sync(twin, self.player.session()) {
             *milestones = Milestones::default();
         }

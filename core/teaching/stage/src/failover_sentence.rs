@@ -65,6 +65,9 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
         _ if designs.has(Design::DecidesAlone) => {
             message!("{node} does not answer. Its replica will not wait for long.", node)
         }
+        Detection::Flagged { is_failed: true, .. } if !designs.has_votes() => {
+            message!("The masters have announced that {node} has failed.", node)
+        }
         Detection::Flagged { .. }
             if designs.has(Design::CountsTheLiving) || !designs.has_votes() =>
         {
@@ -81,6 +84,15 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
             node,
             needed = masters / 2 + 1
         ),
+        // The suspicions may be a majority, and still never meet.
+        Detection::Flagged { masters, is_failed: false, .. }
+            if 2 * live_voters(stage, scene) <= masters =>
+        {
+            message!(
+                "{node} is silent, but too few masters hear each other to agree on that.",
+                node
+            )
+        }
         Detection::Flagged { agree, masters, .. }
             if 2 * live_voters(stage, scene).max(agree) <= masters =>
         {

@@ -39,11 +39,15 @@ pub fn ExperimentPanel(props: &Props) -> Html {
     let hides_ours = has_tabs && *is_redis_chosen;
     let redis = experiment.redis.clone();
 
+    let has_lost = |scene: &Scene| scene.shop.as_ref().is_some_and(|shop| shop.total.lost > 0);
+    let has_losses = has_lost(&shown.scene) || redis.as_ref().is_some_and(|it| has_lost(&it.scene));
     let tab = |heading: &Heading, scene: &Scene, is_redis: bool| {
         let chosen = is_redis_chosen.clone();
         html! {
             <button type="button" aria-pressed={(*chosen == is_redis).to_string()}
-                onclick={move |_| chosen.set(is_redis)}>{ tab_label(&heading.name, scene) }</button>
+                onclick={move |_| chosen.set(is_redis)}>
+                { tab_label(&heading.name, scene, has_losses) }
+            </button>
         }
     };
     let kind = if experiment.designs.is_redis() { "redis" } else { "design" };
@@ -77,10 +81,15 @@ fn heading(heading: &Heading) -> Html {
     }
 }
 
-/// The name of a side with its losses, so that they can be compared without switching.
-fn tab_label(name: &Message, scene: &Scene) -> String {
+/// The name of a side with its harm, so that the sides can be compared without switching.
+fn tab_label(name: &Message, scene: &Scene, has_losses: bool) -> String {
     match &scene.shop {
-        Some(shop) => t!("{name}: {count} lost", name = name.clone(), count = shop.total.lost),
+        Some(shop) if has_losses => {
+            t!("{name}: {count} lost", name = name.clone(), count = shop.total.lost)
+        }
+        Some(shop) => {
+            t!("{name}: {count} turned away", name = name.clone(), count = shop.total.turned_away)
+        }
         None => render(name),
     }
 }

@@ -5,7 +5,7 @@ use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Design, Designs, Health};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Domain, DomainAction, MachineStep, Port, Step};
-use hashslot_view::{Actor, Milestone, Names, ProcessStatus, describe_event};
+use hashslot_view::{Actor, Milestone, Names, ProcessStatus, RoleOnStage, describe_event};
 
 use crate::{ViewState, Workspace};
 
@@ -29,8 +29,15 @@ impl Workspace {
             if has_cluster && running().all(|node| node.health == Health::Fail) {
                 return Some(message!("The cluster is down."));
             }
-            let mut latest = marks.take_while(|mark| mark.moment != Milestone::Step);
-            let node = actor(latest.find(|mark| mark.moment == Milestone::Won)?.position)?;
+
+            // A winner may have stepped back since, or a rival may have won after it.
+            let latest = marks.take_while(|mark| mark.moment != Milestone::Step);
+            let wins = latest.filter(|mark| mark.moment == Milestone::Won);
+            let is_master = |port: Port| {
+                running().any(|node| node.port == port.number() && node.role == RoleOnStage::Master)
+            };
+            let mut winners = wins.filter_map(|mark| actor(mark.position));
+            let node = winners.find(|winner| winner.port().is_some_and(is_master))?;
             return Some(match designs {
                 _ if !designs.has_votes() => {
                     message!("{node} has taken over. It asked nobody.", node)

@@ -50,7 +50,7 @@ pub(crate) struct Workspace {
     pub unseen_actions: usize,
     /// The milestone index of each branch.
     pub milestones: Vec<Milestones>,
-    pub twin: TwinCache,
+    pub twin: Box<TwinCache>,
     pub actions: ActionLog,
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     pub pending: Pending,
@@ -76,7 +76,7 @@ impl Workspace {
             previous: None,
             unseen_actions: 0,
             milestones: Vec::new(),
-            twin: TwinCache::default(),
+            twin: Box::default(),
             actions: ActionLog::default(),
             pending: Pending::new(),
             idle_until: None,

@@ -61,6 +61,9 @@ pub fn sentences(mesh: &Mesh) -> [Message; 2] {
                 count = mesh.count(Knowledge::Suspects)
             )
         }
+        None if news.kind == NewsKind::Joined && known == 0 => {
+            message!("Nobody has heard of it yet.")
+        }
         None => message!("The news is {time} old.", time = duration(news.age)),
     };
     [headline, progress]

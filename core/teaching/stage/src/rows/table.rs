@@ -1,6 +1,6 @@
 //! The rows of a chapter about gossip: a node's own table, with one row for each entry.
 
-use hashslot_message::{Arg, message, plural};
+use hashslot_message::{Arg, message};
 use hashslot_view::scene::NodeScene;
 use hashslot_view::{NodeOnStage, ProcessStatus};
 
@@ -8,8 +8,9 @@ use super::{Row, Tone, node_name};
 use crate::Sources;
 
 const RANK: u8 = 9;
-/// A complete table with more entries than this would not fit a card, and is summed up.
-const ENTRIES_MAX: usize = 4;
+/// With more nodes than this, the cards stand in two rows, and have room for few entries.
+const ONE_ROW_NODES_MAX: usize = 4;
+const SHORT_CARD_ENTRIES_MAX: usize = 2;
 
 pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row> {
     let knows = &scene.opinions.knows;
@@ -28,17 +29,21 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let others = sources.stage.nodes.iter().filter(|other| other.port != node.port);
     let (known, missing): (Vec<_>, Vec<_>) =
         others.filter(is_member).partition(|other| knows.contains(&other.port));
-    if missing.is_empty() && known.len() > ENTRIES_MAX {
-        let text = plural!(known.len(), "knows the {count} other", "knows all {count} others");
-        return vec![Row::plain(RANK, text).or(message!("knows all"))];
+    if sources.stage.nodes.len() > ONE_ROW_NODES_MAX && known.len() > SHORT_CARD_ENTRIES_MAX {
+        let (count, all) = (known.len(), sources.stage.nodes.len() - 1);
+        let row = Row::plain(RANK, message!("knows {count} of {all} others", count, all));
+        return vec![row.or(message!("knows {count} of {all}", count, all))];
     }
 
-    // Several gaps would push the entries off the card.
-    let gap = missing.first().filter(|_| missing.len() == 1).map(|other| {
-        let node = Arg::Node(other.port);
-        Row::tag(RANK, Tone::Bad, message!("does not know {node}", node))
-            .or(message!("no {node}", node))
-    });
+    // Only a tall card has room for a gap, and only for one.
+    let gap = missing
+        .first()
+        .filter(|_| missing.len() == 1 && sources.stage.nodes.len() <= ONE_ROW_NODES_MAX)
+        .map(|other| {
+            let node = Arg::Node(other.port);
+            Row::tag(RANK, Tone::Bad, message!("does not know {node}", node))
+                .or(message!("no {node}", node))
+        });
     known.into_iter().map(|other| entry(node, other)).chain(gap).collect()
 }
 

@@ -69,8 +69,8 @@ pub const RULES: [Rule; Design::ALL.len()] = [
     Rule {
         design: Design::NoGossip,
         statement: translatable!("Pings carry news of other nodes"),
-        redis: translatable!("pings carry news"),
-        instead: translatable!("pings carry no news"),
+        redis: translatable!("servers pass news on"),
+        instead: translatable!("nobody passes news on"),
         lesson: "how-news-travels",
     },
     Rule {
