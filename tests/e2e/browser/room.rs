@@ -64,6 +64,30 @@ async fn a_teacher_presents_a_unit_of_a_plan_tries_an_idea_and_records_nothing()
 }
 
 #[tokio::test]
+async fn a_remote_moves_a_slider_and_leads_on_to_the_unit_that_students_play() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let address =
+        format!("{}?present&plan=distributed-systems#lesson=how-news-travels", server.url);
+    let page = browser.open(&address, WIDE, Theme::Light).await;
+
+    page.page_down_to(".slide.task p:not(:empty)").await;
+    page.page_down().await;
+    page.wait_for_text(".slide", "Run the script \u{2192} Ann asks 7003").await;
+
+    page.page_down_to(".slide .lesson-figure").await;
+    page.find(".slide:not([data-fit='0']) .live-figure .picture").await;
+    page.page_down().await;
+    page.wait_for_text(".slide", "The news goes around them.").await;
+
+    page.page_down_to("#the-end").await;
+    page.wait_for_text("#for-students", "?plan=distributed-systems#lesson=is-it-really-dead").await;
+    page.page_down().await;
+    page.wait_for_text(".turn-top h1", "Is it really dead?").await;
+    page.assert_clean().await;
+}
+
+#[tokio::test]
 #[ignore = "make conformance runs it"]
 async fn slow_the_back_row_can_read_every_lesson_and_tour() {
     let Some(browser) = Browser::pooled().await else { return };

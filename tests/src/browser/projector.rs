@@ -5,9 +5,10 @@ use super::Page;
 const PAGE_DOWN: &str = "\u{e00f}";
 const PAGE_UP: &str = "\u{e00e}";
 
-/// The number of the turn, and how far its slide is scrolled.
-const PLACE: &str = "[document.querySelector('.turn-top').dataset.turn,
-    document.querySelector('.slide')?.scrollTop ?? 0].join()";
+/// The number of the turn, how far its slide is scrolled, and the value of its slider.
+const PLACE: &str = "[document.querySelector('.turn-top')?.dataset.turn,
+    document.querySelector('.slide')?.scrollTop ?? 0,
+    document.querySelector('.slide [type=range]')?.value ?? '0'].join()";
 
 impl Page {
     /// Presses Page Down, and waits for its effect.

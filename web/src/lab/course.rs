@@ -4,7 +4,7 @@
 use std::rc::Rc;
 
 use gloo::utils::window;
-use hashslot_lab::plans::Plan;
+use hashslot_lab::plans::{Plan, Way};
 use hashslot_lab::{BuiltinLesson, course_order};
 use serde::Deserialize;
 use wasm_bindgen_futures::spawn_local;
@@ -82,6 +82,15 @@ fn chosen_plan() -> Option<&'static Plan> {
     let query = window().location().search().ok()?;
     let name = query.split(['?', '&']).find_map(|pair| pair.strip_prefix("plan="))?;
     Plan::named(name)
+}
+
+/// The address at which students open `entry`, if the chosen plan lets them play it themselves.
+pub fn address_for_students(entry: &Entry) -> Option<String> {
+    let plan = chosen_plan().filter(|plan| plan.units.contains(&(&entry.key, Way::Played)))?;
+    let location = window().location();
+    let (origin, path) = (location.origin().ok()?, location.pathname().ok()?);
+    let folder = path.trim_end_matches("index.html");
+    Some(format!("{origin}{folder}?plan={}{}", plan.name, entry.route.href()))
 }
 
 /// The units and the homework of a plan, as one list like a teacher's course.

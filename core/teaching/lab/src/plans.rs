@@ -88,9 +88,7 @@ pub const PLANS: &[Plan] = &[
             translatable!("Say which writes a split network loses, and how Raft differs."),
         ],
         units: &[
-            ("one-server-is-too-small", Way::Presented),
             ("where-is-my-key", Way::Presented),
-            ("why-slots", Way::Presented),
             ("how-news-travels", Way::Presented),
             ("is-it-really-dead", Way::Played),
             ("which-replica-takes-over", Way::Presented),

@@ -59,6 +59,9 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
     Some(match Detection::of(stage, scene, master)? {
         // Under a design, a master that is cut off may well serve its own side.
         _ if !designs.is_redis() && master.truth == ProcessStatus::Running => return None,
+        _ if !designs.is_redis() && stage.nodes.iter().all(|it| it.role == RoleOnStage::Master) => {
+            message!("{node} does not answer.", node)
+        }
         _ if !stage.nodes.iter().any(can_take_over) && !designs.is_redis() => {
             message!("{node} does not answer, and no replica can take over.", node)
         }
@@ -66,7 +69,7 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
             message!("{node} does not answer. Its replica will not wait for long.", node)
         }
         Detection::Flagged { is_failed: true, .. } if !designs.has_votes() => {
-            message!("The masters have announced that {node} has failed.", node)
+            message!("{node} is marked as FAIL.", node)
         }
         Detection::Flagged { .. }
             if designs.has(Design::CountsTheLiving) || !designs.has_votes() =>

@@ -159,5 +159,5 @@ fn the_chapter_is_presented_to_a_class_with_votes_and_with_redis_beside_its_desi
         has_redis && matches!(content(turn), Content::Moment { .. })
     });
     assert_eq!((votes, comparisons), (2, 2));
-    assert!(turns.len() <= 55, "{} presses", turns.len());
+    assert!(turns.len() <= 57, "{} presses", turns.len());
 }

@@ -2,7 +2,8 @@
 
 use hashslot_lab::presentation::{PresentRequest, Turn};
 use hashslot_view::{Direction, Filter};
-use web_sys::KeyboardEvent;
+use wasm_bindgen::JsCast;
+use web_sys::{Event, HtmlElement, HtmlInputElement, KeyboardEvent};
 
 use super::present;
 use crate::browser::dom::{element, is_for_control, is_for_text};
@@ -54,7 +55,8 @@ pub fn on_key(
 
     client.dispatch(Action::ShowTerminal(false));
     match direction {
-        _ if scroll_slide(direction) => {}
+        _ if move_slider(direction) || scroll_slide(direction) => {}
+        Direction::Forward if !turn.is_trying && open_next_unit() => {}
         Direction::Back => present(client, PresentRequest::Back),
         Direction::Forward if !turn.is_trying => present(client, PresentRequest::Forward),
         Direction::Forward if !shown.is_caught_up => {
@@ -74,6 +76,33 @@ fn set_blank(is_blank: bool) -> bool {
     // The name is a valid one.
     heading.toggle_attribute_with_force("data-blank", is_blank).ok();
     was_blank
+}
+
+/// Moves the slider of the slide's live figure by one value. Returns whether it has moved.
+fn move_slider(direction: Direction) -> bool {
+    let slider = element(".slide .live-figure [type=range]");
+    let Some(slider) = slider.and_then(|it| it.dyn_into::<HtmlInputElement>().ok()) else {
+        return false;
+    };
+
+    // The browser keeps the value within the slider's range.
+    let before = slider.value_as_number();
+    slider.set_value_as_number(before + if direction == Direction::Forward { 1.0 } else { -1.0 });
+    if slider.value_as_number() == before {
+        return false;
+    }
+
+    if let Some((figure, event)) = element(".slide .live-figure").zip(Event::new("input").ok()) {
+        // No listener cancels it.
+        figure.dispatch_event(&event).ok();
+    }
+    true
+}
+
+/// Follows the link of the last turn. Returns whether there is one.
+fn open_next_unit() -> bool {
+    let link = element(".slide .next").and_then(|it| it.dyn_into::<HtmlElement>().ok());
+    link.inspect(HtmlElement::click).is_some()
 }
 
 /// Scrolls a slide that is too long even in the smallest type. Returns whether it has moved.

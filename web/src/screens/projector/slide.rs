@@ -5,15 +5,17 @@ use std::sync::Arc;
 use gloo::events::EventListener;
 use gloo::utils::window;
 use hashslot_lab::presentation::{Asking, Content};
-use hashslot_lesson::format::{Block, Lab};
+use hashslot_lab::reading::FIGURE_TAG;
+use hashslot_lesson::format::{Block, Lab, Node, Task};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::browser::locale::{plain, t};
 use crate::lab::client::use_lab_client;
-use crate::lab::course::Entry;
+use crate::lab::course::{Entry, address_for_students};
 use crate::lab::{Lesson, LessonState};
 use crate::screens::class::Poll;
+use crate::screens::unit::challenge::plan;
 use crate::widgets::console::transcript::transcript;
 use crate::widgets::exercise::goal::solution;
 use crate::widgets::prose::prose;
@@ -33,7 +35,11 @@ pub struct Props {
 pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
     let client = use_lab_client();
     let root = use_node_ref();
-    let is_whole = matches!(content, Content::Question { .. } | Content::End);
+    let is_whole = match content {
+        // A figure has no size until it is parsed, so it cannot be measured.
+        Content::Text(text) => text.nodes.iter().any(is_figure),
+        _ => matches!(content, Content::Question { .. } | Content::End),
+    };
     use_fit(&root, is_whole.into());
 
     let task = |text| html! { <><span class="kind">{ t!("Task") }</span>{ prose(text) }</> };
@@ -58,6 +64,7 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
         (Content::Task { .. }, Some(Block::Goal(goal))) => ("task", task(&goal.task)),
         (Content::Task { .. }, Some(Block::Task(level))) => ("task", task(&level.text)),
         (Content::Solution { .. }, Some(Block::Goal(goal))) => ("replies", solution(goal)),
+        (Content::Solution { .. }, Some(Block::Task(task))) => ("task", moves(task)),
         _ => ("end", end(lesson, next.as_ref())),
     };
 
@@ -67,6 +74,18 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
             <div>{ body }</div>
         </main>
     }
+}
+
+fn is_figure(node: &Node) -> bool {
+    matches!(node, Node::Code { language, .. } if language == FIGURE_TAG)
+}
+
+/// Renders the solution of a task in one line.
+fn moves(task: &Task) -> Html {
+    let made = task.moves.iter().enumerate().map(|(index, written)| {
+        html! { <>{ for (index > 0).then_some(" \u{2192} ") }{ plan::words(&written.what) }</> }
+    });
+    html! { <><span class="kind">{ t!("One way") }</span><p>{ for made }</p></> }
 }
 
 fn block_of(content: &Content) -> Option<usize> {
@@ -94,6 +113,11 @@ fn end(lesson: &Lesson, next: Option<&Entry>) -> Html {
                 <p><a class="next" href={next.route.href()}>
                     { t!("Next: {title}", title = plain(&next.title)) }
                 </a></p>
+                if let Some(address) = address_for_students(next) {
+                    <p id="for-students">
+                        { t!("Students play it on their own:") }{ " " }<code>{ address }</code>
+                    </p>
+                }
             }
         </>
     }

@@ -8,7 +8,7 @@
 
 mod blocks;
 mod buttons;
-mod challenge;
+pub mod challenge;
 mod controls;
 mod ending;
 mod finale;

@@ -136,6 +136,10 @@ impl Deck {
             }
             Some(Block::Task(task)) if task.challenge.is_none() => {
                 self.add(Content::Task { block }, sight);
+                // The captions of a puzzle tell its effects, and not the moves.
+                if task.experiment.is_some() && task.moves.len() > 1 {
+                    self.add(Content::Solution { block }, sight);
+                }
                 self.add_solution(&lesson, block)?;
             }
             _ => {

@@ -65,7 +65,7 @@ pub enum Content {
     Question { block: usize, asking: Asking },
     /// The text of a goal or of a level's task.
     Task { block: usize },
-    /// The steps that reach a goal.
+    /// The steps that reach a goal, or the moves that finish an experiment.
     Solution { block: usize },
     /// The end of the lesson or tour.
     End,

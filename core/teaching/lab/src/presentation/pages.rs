@@ -36,6 +36,11 @@ pub fn of_prose(nodes: &[&Node]) -> Vec<Markdown> {
 }
 
 fn parts_of(node: &Node) -> Vec<Node> {
+    // A remote cannot unfold a note.
+    if let Some((title, text)) = node.as_note() {
+        return vec![Node::Quote([&[Node::Paragraph(title.to_vec())], text].concat())];
+    }
+
     match node {
         Node::Rule => Vec::new(),
         // A still figure shows the stage, which is on the screen anyway.

@@ -54,16 +54,18 @@ impl<'a> Roles<'a> {
         found.map(|(port, _)| port.to_string())
     }
 
-    /// The nodes whose path to `node` matters in a failover, and is not cut: the other masters, and
-    /// the replicas of its shard.
+    /// The nodes whose path to `node` matters in a failover, and is not cut: all but those between
+    /// the replicas of different shards.
     pub fn peers_of(self, port: Port, node: &Node) -> impl Iterator<Item = Port> {
         let faults = hashslot_view::stage(self.0).faults;
         let is_cut = move |other: Port| {
             faults.iter().any(|it| it.is_cut && [it.from, it.to] == [port.number(), other.number()])
         };
 
-        let id = node.master().unwrap_or(node.known_as());
-        let peers = self.live().filter(move |(_, it)| it.is_master() || it.master() == Some(id));
+        let own = node.master();
+        let matters =
+            move |other: &Node| own.is_none() || other.is_master() || other.master() == own;
+        let peers = self.live().filter(move |(_, other)| matters(other));
         peers.map(|(other, _)| other).filter(move |&other| other != port && !is_cut(other))
     }
 

@@ -226,7 +226,10 @@ fn partition(stage: &Stage) -> Vec<Vec<u16>> {
     if groups.len() < 2 || !groups.iter().all(is_isolated) {
         return Vec::new();
     }
-    groups.sort_by_key(Vec::len);
+
+    // Of two equal sides, the one with fewer owners of slots is the one that is cut off.
+    let owns = |port: &&u16| stage.ring.iter().any(|arc| arc.owner == Some(**port));
+    groups.sort_by_key(|group| (group.len(), group.iter().filter(owns).count()));
     groups
 }
 
