@@ -41,7 +41,7 @@ async fn a_learner_breaks_the_design_and_then_sees_redis_on_a_laptop_and_a_phone
         page.wait_for_text(".lab", "With the same steps, Redis lost 0.").await;
         if screen == Screen::PHONE {
             page.wait_for_text(".side-tabs", "Redis: 0 lost").await;
-            page.click(".side-tabs button:last-child").await;
+            page.click("#show-redis").await;
         }
         page.wait_for_text("#redis-stage", "hears 7001").await;
         assert_eq!(is_visible(&page, "#stage").await, screen != Screen::PHONE);

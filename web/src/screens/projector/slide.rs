@@ -15,9 +15,9 @@ use crate::lab::client::use_lab_client;
 use crate::lab::course::{Entry, address_for_students};
 use crate::lab::{Lesson, LessonState};
 use crate::screens::class::Poll;
-use crate::screens::unit::challenge::plan;
 use crate::widgets::console::transcript::transcript;
 use crate::widgets::exercise::goal::solution;
+use crate::widgets::exercise::moves::words;
 use crate::widgets::prose::prose;
 
 /// The values of `data-fit`. 0 is the caption's place, and the others have ever smaller type.
@@ -83,7 +83,7 @@ fn is_figure(node: &Node) -> bool {
 /// Renders the solution of a task in one line.
 fn moves(task: &Task) -> Html {
     let made = task.moves.iter().enumerate().map(|(index, written)| {
-        html! { <>{ for (index > 0).then_some(" \u{2192} ") }{ plan::words(&written.what) }</> }
+        html! { <>{ for (index > 0).then_some(" \u{2192} ") }{ words(&written.what) }</> }
     });
     html! { <><span class="kind">{ t!("One way") }</span><p>{ for made }</p></> }
 }

@@ -11,6 +11,7 @@ use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::Action;
 use crate::lab::perform::perform_all;
+use crate::widgets::exercise::moves::button_label;
 
 /// The longest text of a field, in characters.
 const TEXT_MAX: &str = "40";
@@ -89,17 +90,6 @@ pub fn Controls(props: &Props) -> Html {
 pub fn has_primary(task: &Task) -> bool {
     let has_button = task.tools.iter().any(|tool| button_label(tool.gesture).is_some());
     has_button || !task.controls.is_empty()
-}
-
-/// The label of a gesture that needs no node.
-pub fn button_label(gesture: Gesture) -> Option<String> {
-    Some(match gesture {
-        Gesture::AddMaster => t!("Add a server"),
-        Gesture::Balance => t!("Balance the slots"),
-        Gesture::Heal => t!("Repair the network"),
-        Gesture::Wait => t!("Wait"),
-        _ => return None,
-    })
 }
 
 /// The words by which a server's menu offers a gesture, unless the card itself shows it.

@@ -8,7 +8,7 @@
 
 mod blocks;
 mod buttons;
-pub mod challenge;
+mod challenge;
 mod controls;
 mod ending;
 mod finale;

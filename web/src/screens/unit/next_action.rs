@@ -8,6 +8,7 @@ use crate::lab::client::use_lab_client;
 use crate::lab::model::Arrival;
 use crate::lab::reveal::{Revealed, must_return};
 use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
+use crate::widgets::stage::show_redis;
 
 /// The next action of the learner.
 #[derive(Clone, Debug, PartialEq)]
@@ -86,6 +87,9 @@ pub fn NextAction(props: &Props) -> Html {
             let onclick = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
             html! {
                 <p class="go-on">
+                    <button id="show-redis" type="button" onclick={|_| show_redis()}>
+                        { t!("Show Redis \u{2191}") }
+                    </button>
                     <button id="primary" class="primary return" type="button" data-once=""
                         {onclick}>
                         { t!("Continue \u{2192}") }

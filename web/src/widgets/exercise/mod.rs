@@ -2,5 +2,6 @@
 
 mod checklist;
 pub mod goal;
+pub mod moves;
 pub mod prediction;
 pub mod quiz;

@@ -5,10 +5,12 @@
 use hashslot_message::Message;
 use hashslot_view::designs::Heading;
 use hashslot_view::scene::Scene;
+use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
 use super::mirror::Mirror;
 use super::{Props, StagePanel, use_size};
+use crate::browser::dom::{element, scroll_to};
 use crate::browser::locale::{render, t};
 use crate::lab::ViewState;
 
@@ -69,6 +71,14 @@ pub fn ExperimentPanel(props: &Props) -> Html {
                 </div>
             }
         </div>
+    }
+}
+
+/// Brings the Redis side into view on a phone, where the text about it has pushed its tab away.
+pub fn show_redis() {
+    if let Some(tab) = element(".side-tabs button:last-child") {
+        tab.click();
+        scroll_to(&tab, ScrollLogicalPosition::Start);
     }
 }
 

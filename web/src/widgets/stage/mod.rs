@@ -57,7 +57,7 @@ use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState, moves};
 use crate::widgets::dock::moment;
 use canvas::{Animator, Canvas};
-pub use experiment::ExperimentPanel;
+pub use experiment::{ExperimentPanel, show_redis};
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
 pub use measure::{focus, use_size};

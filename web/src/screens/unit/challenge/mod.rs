@@ -1,7 +1,7 @@
 //! A `level-challenge` block: its start, the learner's plan, its result, and the text below it.
 
 mod day_chart;
-pub mod plan;
+mod plan;
 mod plan_card;
 mod result;
 mod star_cause;

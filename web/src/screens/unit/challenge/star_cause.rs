@@ -5,9 +5,9 @@ use hashslot_lesson::StarCause;
 use hashslot_lesson::format::Move;
 use yew::prelude::*;
 
-use super::plan;
 use crate::browser::locale::{markup, series, t, tn};
 use crate::lab::query::{self, use_answer};
+use crate::widgets::exercise::moves::words;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -24,7 +24,7 @@ pub fn StarTrial(props: &Props) -> Html {
             markup!(
                 "Without move {number} ({made}), you would have this star.",
                 number = Html::from(index + 1),
-                made = plan::words(made)
+                made = words(made)
             )
         }),
         Some(Ok(Some(StarCause::Faults(times)))) => {
