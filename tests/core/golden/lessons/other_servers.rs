@@ -90,7 +90,9 @@ fn step_of<'a>(finding: &Finding, lines: &[&'a str]) -> &'a str {
         Line::has_prompt(text) || text.starts_with("when:") || text.starts_with("then:")
     };
     let mut above = lines[..line].iter().rev().take_while(|text| !text.starts_with("```"));
-    above.find(is_step).or_else(|| lines[line..].iter().find(is_step)).unwrap()
+    // A challenge has no `when:`, so its way is named.
+    let step = above.find(is_step).or_else(|| lines[line..].iter().find(is_step));
+    step.unwrap_or(&lines[line - 1])
 }
 
 fn listed() -> Table {

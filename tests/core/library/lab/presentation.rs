@@ -60,8 +60,13 @@ fn assert_is_presented(id: &str) {
             Block::Goal(_) => {
                 assert!(place(Content::Task { block }) < place(Content::Solution { block }));
             }
-            Block::Task(_) => {
-                let next = content(&turns[place(Content::Task { block }) + 1]);
+            Block::Task(task) => {
+                let lists_moves = task.experiment.is_some() && task.moves.len() > 1;
+                let before = match lists_moves {
+                    true => Content::Solution { block },
+                    false => Content::Task { block },
+                };
+                let next = content(&turns[place(before) + 1]);
                 assert!(matches!(next, Content::Moment { .. }), "{id}: {next:?}");
             }
             _ => {}

@@ -105,6 +105,16 @@ fn check_arrows(viewer: &Viewer, picture: &Part) {
     if picture.all("node").iter().any(|card| card.all("frame")[0].is("head")) {
         return;
     }
+
+    // No arrow can lead to a node that a `look` block has left out.
+    let is_drawn = |port: &String| {
+        picture.all("node").iter().any(|card| card.get(Attribute::DataPort) == port)
+    };
+    let mut ports = viewer.shown.ports.iter().map(u16::to_string);
+    if ports.any(|port| caption.contains(&port) && !is_drawn(&port)) {
+        return;
+    }
+
     for port in actors(viewer).iter().map(u16::to_string) {
         if ARRIVALS.iter().any(|words| caption.contains(words)) {
             assert!(picture.has_arrow("message", "", &port), "{port}: {caption}");
@@ -201,6 +211,8 @@ fn check_lessons(is_chosen: impl Fn(&str) -> bool) {
         println!("{}", lesson.id);
         Viewer::open(lesson.source).play(|viewer, question| match question {
             Some(predict) => covers::check(viewer, predict),
+            // A task has the plain captions of a level, and draws no moment.
+            None if viewer.shown.level.is_some() => {}
             None => drop(check(viewer)),
         });
     });
