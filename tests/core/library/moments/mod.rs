@@ -40,6 +40,10 @@ fn check(viewer: &mut Viewer) -> bool {
     }
 
     check_room(viewer);
+    if names_a_hidden_node(viewer) {
+        return false;
+    }
+
     let pictures = [DESKTOP, PHONE].map(|size| viewer.draw(size, None));
     for picture in &pictures {
         check_marks(viewer, picture);
@@ -49,6 +53,18 @@ fn check(viewer: &mut Viewer) -> bool {
     }
     check_strip(viewer, &pictures[0]);
     check_count(viewer, &pictures[0])
+}
+
+/// Whether the caption speaks of a node that a `look` block has left out, and so has no card.
+fn names_a_hidden_node(viewer: &Viewer) -> bool {
+    let framing = viewer.lesson.framing_at(viewer.shown.lesson.block);
+    let Some(kept) = framing.map(|it| &it.nodes).filter(|kept| !kept.is_empty()) else {
+        return false;
+    };
+
+    let is_hidden = |port: &&u16| kept.iter().all(|it| it.number() != **port);
+    let mut hidden = viewer.shown.ports.iter().filter(is_hidden);
+    hidden.any(|port| viewer.caption().contains(&port.to_string()))
 }
 
 fn actors(viewer: &Viewer) -> Vec<u16> {
@@ -105,16 +121,6 @@ fn check_arrows(viewer: &Viewer, picture: &Part) {
     if picture.all("node").iter().any(|card| card.all("frame")[0].is("head")) {
         return;
     }
-
-    // No arrow can lead to a node that a `look` block has left out.
-    let is_drawn = |port: &String| {
-        picture.all("node").iter().any(|card| card.get(Attribute::DataPort) == port)
-    };
-    let mut ports = viewer.shown.ports.iter().map(u16::to_string);
-    if ports.any(|port| caption.contains(&port) && !is_drawn(&port)) {
-        return;
-    }
-
     for port in actors(viewer).iter().map(u16::to_string) {
         if ARRIVALS.iter().any(|words| caption.contains(words)) {
             assert!(picture.has_arrow("message", "", &port), "{port}: {caption}");
