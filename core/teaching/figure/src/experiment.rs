@@ -35,11 +35,13 @@ impl Experiment {
             self.index = Milestones::default();
         }
         let twin = self.twin.as_ref()?;
-        let (session, lesson) = (twin.session(), &run.script.lesson);
+        let session = twin.session();
+        let lesson = &run.script.lesson;
         self.index.read(session.trace());
 
         let stage = hashslot_view::stage(session.world());
-        let (history, follow) = ((session.world(), session.trace()), &lesson.front.staging.follow);
+        let history = (session.world(), session.trace());
+        let follow = &lesson.front.staging.follow;
         let scene = scene(history, &self.index, &stage, session.position(), follow);
         let redis = Views { world: session.world(), stage, scene };
 

@@ -74,7 +74,8 @@ impl FigurePlayer {
         let current = runner.play(figure.script(&position)?)?;
         let runs = BTreeMap::from([(position.clone(), current.clone())]);
         let idle = SimDuration::ZERO;
-        let (opened, experiment) = (None, Experiment::default());
+        let opened = None;
+        let experiment = Experiment::default();
         Ok(FigurePlayer { figure, runner, runs, position, current, idle, opened, experiment })
     }
 

@@ -33,7 +33,8 @@ pub fn frame(
     width: Width,
     locale: &dyn Locale,
 ) -> Frame {
-    let (lesson, views) = (&run.script.lesson, run.views());
+    let lesson = &run.script.lesson;
+    let views = run.views();
     let layers = lesson.layers();
     let head = match layers.has(Layer::Shop) {
         true => 150.0,

@@ -1,4 +1,4 @@
-//! What the chapters need beyond designs: a settled start, each node's table, and a lazy shop.
+//! The warning for a settling cluster, the node tables on the cards, and `$ shop map lazy`.
 
 use hashslot_core::lab::{Player, RequestKind};
 use hashslot_core::lesson::Lesson;

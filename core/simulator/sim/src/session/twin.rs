@@ -91,7 +91,8 @@ impl Twin {
 
         let followed = (trace.at(just_after(since)), since);
         let steps = recorded_steps(original, trace.at(since)).filter(|(_, at, _)| *at == since);
-        let (branch, steps) = (original.current(), steps.collect());
+        let steps = steps.collect();
+        let branch = original.current();
         Some(Twin {
             fork: session.bookmark(),
             session,

@@ -209,7 +209,8 @@ fn no_agreement(
     master: &LostMaster,
     past: &Past,
 ) -> Option<Explained> {
-    let (designs, peer) = (past.designs(), master.port);
+    let designs = past.designs();
+    let peer = master.port;
     if designs.has(Design::DecidesAlone) {
         return None;
     }

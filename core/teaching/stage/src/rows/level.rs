@@ -35,14 +35,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         // A second master has a row of its own.
         let is_shown =
             |it: &Candidacy| *it != Candidacy::Unasked || owns_slots || node.slots.is_empty();
-        rows.extend(
-            scene
-                .opinions
-                .candidacy
-                .into_iter()
-                .filter(is_shown)
-                .flat_map(|it| candidacy(sources, it)),
-        );
+        let shown = scene.opinions.candidacy.filter(is_shown);
+        rows.extend(shown.into_iter().flat_map(|it| candidacy(sources, it)));
         if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| owns_slots) {
             let row = Row::pair(3, message!("voted for"), node_name(to));
             rows.push(row.or(message!("voted")).toned(Tone::Good));

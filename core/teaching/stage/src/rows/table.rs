@@ -29,21 +29,19 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     let others = sources.stage.nodes.iter().filter(|other| other.port != node.port);
     let (known, missing): (Vec<_>, Vec<_>) =
         others.filter(is_member).partition(|other| knows.contains(&other.port));
-    if sources.stage.nodes.len() > ONE_ROW_NODES_MAX && known.len() > SHORT_CARD_ENTRIES_MAX {
+
+    let is_short_card = sources.stage.nodes.len() > ONE_ROW_NODES_MAX;
+    if is_short_card && known.len() > SHORT_CARD_ENTRIES_MAX {
         let (count, all) = (known.len(), sources.stage.nodes.len() - 1);
         let row = Row::plain(RANK, message!("knows {count} of {all} others", count, all));
         return vec![row.or(message!("knows {count} of {all}", count, all))];
     }
 
     // Only a tall card has room for a gap, and only for one.
-    let gap = missing
-        .first()
-        .filter(|_| missing.len() == 1 && sources.stage.nodes.len() <= ONE_ROW_NODES_MAX)
-        .map(|other| {
-            let node = Arg::Node(other.port);
-            Row::tag(RANK, Tone::Bad, message!("does not know {node}", node))
-                .or(message!("no {node}", node))
-        });
+    let gap = match missing[..] {
+        [peer] if !is_short_card => Some(missing_entry(peer)),
+        _ => None,
+    };
     known.into_iter().map(|other| entry(node, other)).chain(gap).collect()
 }
 
@@ -56,4 +54,10 @@ fn entry(own: &NodeOnStage, peer: &NodeOnStage) -> Row {
             .or(message!("{node}: ?", node)),
         false => Row::plain(RANK, message!("knows {node}", node)).or(node_name(peer.port)),
     }
+}
+
+fn missing_entry(peer: &NodeOnStage) -> Row {
+    let node = Arg::Node(peer.port);
+    Row::tag(RANK, Tone::Bad, message!("does not know {node}", node))
+        .or(message!("no {node}", node))
 }

@@ -14,9 +14,9 @@ pub struct Rule {
     pub design: Design,
     /// The rule, as the label of a switch.
     pub statement: &'static str,
-    /// What Redis does, in a few words.
+    /// The rule as the subtitle of the Redis side.
     pub redis: &'static str,
-    /// What the design does, in a few words.
+    /// The alternative, as the subtitle of the design's side.
     pub instead: &'static str,
     /// The id of the built-in unit that explains the rule.
     pub lesson: &'static str,

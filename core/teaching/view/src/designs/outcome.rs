@@ -1,4 +1,4 @@
-//! What the same steps have led to under a design, and on Redis.
+//! Compares the outcomes of a run under a design and of its twin on Redis.
 
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_sim::session::{Session, Twin, lines_of};

@@ -162,7 +162,11 @@ impl<'a> Keys<'a> for Draft<'a> {
             }
             ("begins", "settling") => self.begins_settling = true,
             ("begins", _) => {
-                return Err(whole(value, "a task cannot begin so", "write `begins: settling`"));
+                return Err(whole(
+                    value,
+                    "`begins:` has no such value",
+                    "write `begins: settling`",
+                ));
             }
             _ => return self.parts.read_value(key, row, value),
         }
