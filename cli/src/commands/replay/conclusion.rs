@@ -4,6 +4,11 @@ use hashslot_core::lesson::{Block, Inline, Lesson, Markdown, Node};
 
 /// Returns the conclusion of a lesson as it is written. It has no nodes if there is none.
 pub fn of(lesson: &Lesson) -> Markdown {
+    // A chapter concludes from its experiments, which the real servers have not shown.
+    if lesson.has_experiments() {
+        return Markdown::default();
+    }
+
     let nodes = match lesson.challenge() {
         // A replay ends before the challenge. The text before it explains the last reply, and the
         // text after it sums up the level.
@@ -96,10 +101,11 @@ mod tests {
     }
 
     #[test]
-    fn every_built_in_text_has_a_conclusion_that_stands_alone() {
+    fn every_built_in_text_without_experiments_has_a_conclusion_that_stands_alone() {
         for builtin in BUILTIN_LEVELS.iter().chain(BUILTIN_LESSONS) {
             let text = conclusion(builtin.source);
-            assert!(!text.is_empty(), "{}", builtin.id);
+            let lesson = Lesson::parse(builtin.file, builtin.source).unwrap();
+            assert_eq!(text.is_empty(), lesson.has_experiments(), "{}", builtin.id);
             for aside in [".md", "Next:", "Go deeper:", "Break it yourself"] {
                 assert!(!text.contains(aside), "{}: {text}", builtin.id);
             }

@@ -72,11 +72,7 @@ pub struct Ending {
 
 impl Ending {
     pub fn new(named: &NamedLesson, findings: Findings) -> Ending {
-        // A chapter concludes from its experiments, which the real servers have not shown.
-        let conclusion = match named.written.has_experiments() {
-            true => Markdown::default(),
-            false => conclusion::of(&named.written),
-        };
+        let conclusion = conclusion::of(&named.written);
         Ending { findings, name: named.short_name().to_owned(), conclusion }
     }
 
