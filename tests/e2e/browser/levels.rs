@@ -238,6 +238,7 @@ async fn a_drag_is_confirmed_before_the_lab_has_answered() {
     let page = &player.page;
     player.make(&press("#primary")).await;
     player.make(&press("[data-gesture='add master']")).await;
+    page.wait_for_text("#says", "Each dot above the bar is a key").await;
 
     let from = page.center_of(".slot-drag .selected").await;
     let to = page.center_of("#stage [data-port='7001']").await;

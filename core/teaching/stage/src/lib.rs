@@ -50,7 +50,8 @@ mod units;
 
 pub use cover::Cover;
 pub use draw::{
-    Drawing, Lane, NodeCard, Picture, Sides, placement_panel, shapes, visible_messages,
+    Drawing, Lane, NodeCard, Picture, Sides, dotted_slots, placement_panel, shapes,
+    visible_messages,
 };
 pub use failover_sentence::failover_sentence;
 pub use figure::Figure;

@@ -5,7 +5,7 @@ use hashslot_base::SLOT_COUNT;
 use hashslot_lab::level::{LevelState, Ran};
 use hashslot_lesson::format::{Gesture, Move};
 use hashslot_message::Arg;
-use hashslot_stage::failover_sentence;
+use hashslot_stage::{dotted_slots, failover_sentence};
 use hashslot_view::owner_in;
 use hashslot_view::scene::{self, MessageKind};
 use yew::prelude::*;
@@ -24,9 +24,6 @@ pub fn remark(shown: &ViewState, level: &LevelState) -> Html {
         Some(line) => step_line(line),
         None => level.ran.iter().map(step).collect(),
     };
-    let has_borders = level.offers.iter().any(
-        |offer| matches!(&offer.what, Move::Gesture(play) if play.gesture == Gesture::MoveSlots),
-    );
     let is_moving = level.moved_keys.is_some() && !shown.is_caught_up && !level.is_day;
     let is_over = level.challenge.as_ref().is_some_and(|state| state.result.is_some());
     html! {
@@ -40,7 +37,7 @@ pub fn remark(shown: &ViewState, level: &LevelState) -> Html {
             { markup!("In real life: {steps}", steps = steps) }
         } else if !level.ran.is_empty() {
             { markup!("You ran {steps}", steps = steps) }
-        } else if level.challenge.is_some() && has_borders {
+        } else if level.challenge.is_some() && can_move_slots(level) {
             { t!("Drag a border on the bar to move slots.") }
         } else if level.challenge.is_some() {
             { t!("Take your time. Thinking costs nothing.") }
@@ -78,8 +75,24 @@ pub fn caption(shown: &ViewState) -> Option<String> {
             .map(|redirect| render(&redirect))
             .or_else(|| hashing(shown).filter(|_| level.challenge.is_none()))
             .or_else(|| reply.map(|reply| t!("The client gets an answer: {reply}", reply)))
-            .or(event),
+            .or(event)
+            .or_else(|| legend(shown, level)),
     }
+}
+
+fn can_move_slots(level: &LevelState) -> bool {
+    level.offers.iter().any(
+        |offer| matches!(&offer.what, Move::Gesture(play) if play.gesture == Gesture::MoveSlots),
+    )
+}
+
+/// Explains the dots to a learner who chooses slots by them. The task's text cannot do that,
+/// because a terminal shows the same text and draws no dots.
+fn legend(shown: &ViewState, level: &LevelState) -> Option<String> {
+    if !can_move_slots(level) || dotted_slots(&shown.stage, &level.key_slots).is_empty() {
+        return None;
+    }
+    Some(t!("Each dot above the bar is a key, at its slot."))
 }
 
 /// Explains the slot of a key whose name the learner has typed, and names its server. In a

@@ -3,7 +3,7 @@
 use hashslot_base::{Layer, Slot, SlotRange};
 use hashslot_message::{Arg, Message, message};
 use hashslot_view::scene::{KeyFocus, MessageKind, MigrationPhase};
-use hashslot_view::{ProcessStatus, SlotArc, owner_in};
+use hashslot_view::{ProcessStatus, SlotArc, Stage, owner_in};
 
 use super::shapes::{circle, decorative, group, path, rect, text};
 use super::shop::lane_x;
@@ -45,15 +45,20 @@ pub fn bar(sources: &Sources, layout: &Layout, labels: &Labels) -> Element {
         let hue = owner_in(ring, *slot).and_then(|owner| layout.hue(owner));
         circle(&["dot", hue_class(hue)], above_bar(layout, *slot), 4.5)
     };
-    // Dots for only some of the keys would misstate how they are spread.
-    let masters = sources.stage.nodes.iter().filter(|node| !node.slots.is_empty());
-    let is_complete = masters.map(|node| node.keys).sum::<u64>() <= sources.key_slots.len() as u64;
-    let dots = sources.key_slots.iter().filter(|_| is_complete).map(dot);
+    let dots = dotted_slots(sources.stage, sources.key_slots).iter().map(dot);
     group(&["slots"])
         .decorative()
         .children(runs)
         .children(disputed.iter().map(outline))
         .children(dots)
+}
+
+/// Returns the slots that get a dot above the bar: all of `key_slots`, or none if the masters have
+/// more keys than that. Dots for only some of the keys would misstate how they are spread.
+pub fn dotted_slots<'a>(stage: &Stage, key_slots: &'a [Slot]) -> &'a [Slot] {
+    let masters = stage.nodes.iter().filter(|node| !node.slots.is_empty());
+    let keys: u64 = masters.map(|node| node.keys).sum();
+    if keys <= key_slots.len() as u64 { key_slots } else { &[] }
 }
 
 /// The reason for a warning on a range that has an owner.

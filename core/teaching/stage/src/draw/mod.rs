@@ -24,6 +24,7 @@ mod silences;
 pub(crate) mod stream;
 mod zones;
 
+pub use bar::dotted_slots;
 pub use messages::visible_messages;
 pub use node_card::NodeCard;
 pub(crate) use node_card::role_name;

@@ -48,6 +48,14 @@ fn sentence(fact: &Fact, by: &Reporter) -> Sentence {
             have = counts::masters(have),
             needed
         ),
+        Fact::FailSet { peer, have: have @ 1, needed } => sentence!(
+            "fail-set",
+            "{node} marks {peer} as FAIL and tells all nodes: {have} agrees, {needed} needed.",
+            node,
+            peer = by.name(peer),
+            have = counts::masters(have),
+            needed
+        ),
         Fact::FailSet { peer, have, needed } => sentence!(
             "fail-set",
             "{node} marks {peer} as FAIL and tells all nodes: {have} agree, {needed} needed.",
