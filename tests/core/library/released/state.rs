@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a
 /// note, and to the same state apart from the digest.
-const CORRECTED: [&str; 11] = [
+const CORRECTED: &[&str] = &[
     // Process ids are above 4194304.
     "6928b8e/links/end-of-sentinel.txt",
     "hashslot lesson sentinel",
@@ -31,6 +31,11 @@ const CORRECTED: [&str; 11] = [
     "cd5da01/links/end-of-failure-detection.txt",
     "6928b8e/links/end-of-failure-detection.txt",
     "3bca6030/links/end-of-failure-detection.txt",
+    // Redis 8 keeps its replication offset when it starts from an AOF.
+    "27465941/links/end-of-rolling-upgrade.txt",
+    "b88f95fd/links/end-of-rolling-upgrade.txt",
+    "62058529/links/end-of-rolling-upgrade.txt",
+    "62058529/sessions/recorded-with-a-first-slot.session",
 ];
 
 pub fn is_corrected(place: &str) -> bool {

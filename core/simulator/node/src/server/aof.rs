@@ -5,12 +5,15 @@
 //! 2. Turning it on rewrites the file from memory. So does BGREWRITEAOF, even while it is off. A
 //!    rewritten file is fsynced.
 //! 3. Writes made under `appendfsync always` stay fsynced when the policy changes.
+//! 4. Redis 8 records the replication offset when it rewrites or closes the file. A start counts on
+//!    from that offset plus the bytes written since (`updateReplOffsetAndResetEndOffset`). The
+//!    replication ID is not recorded, so a replica still needs a full resync.
 //!
 //! How we differ: a rewrite takes only the time of its fork. If it fails on a full disk, it is not
-//! tried again.
+//! tried again. The file has no SELECT, so its bytes are missing from the offset.
 
 use bytes::Bytes;
-use hashslot_store::{Context, Keyspace, Role};
+use hashslot_store::{Context, Keyspace, Role, command_len};
 
 use super::{Fsync, Server};
 
@@ -28,21 +31,40 @@ impl Server {
         }
     }
 
-    /// Applies write commands to the AOF, if it is open and detached from the keyspace.
+    /// Applies write commands to the AOF, if it is open.
     pub(super) fn feed_append_only_file<'a>(
         &mut self,
-        calls: impl IntoIterator<Item = &'a [Bytes]>,
+        calls: impl IntoIterator<Item = &'a [Bytes]> + Clone,
     ) {
-        let is_open = self.config.append_only.is_on();
-        if is_open && self.is_aof_stuck() {
+        if !self.config.append_only.is_on() {
+            return;
+        }
+        if self.is_aof_stuck() {
             return calls.into_iter().for_each(|call| self.keep_unwritten(call));
         }
-        let Some(file) = self.disk.aof.as_mut().filter(|_| is_open) else { return };
+        self.disk.aof_offset += calls.clone().into_iter().map(command_len).sum::<u64>();
+
+        // A file that is not detached shares the keyspace, which has these writes already.
+        let Some(file) = self.disk.aof.as_mut() else { return };
         file.set_history_position(self.keyspace.history_position());
         let mut context = Context::new(self.now, Role::Applying);
         for call in calls {
             hashslot_store::execute(file, &mut context, call);
         }
+    }
+
+    /// Makes the contents of the AOF survive a crash of the machine.
+    pub(super) fn fsync_aof(&mut self) {
+        self.disk.fsynced = self.aof_keys().clone();
+        self.disk.fsynced_offset = self.disk.aof_offset;
+    }
+
+    /// Fsyncs the AOF for the last time, with the exact offset (rule 4).
+    pub(super) fn close_aof(&mut self) {
+        if self.profile.aof_keeps_offset {
+            self.disk.aof_offset = self.replication.offset;
+        }
+        self.fsync_aof();
     }
 
     /// Rewrites the AOF from the in-memory keyspace (rule 2).
@@ -52,7 +74,9 @@ impl Server {
         }
         self.discard_unwritten();
         self.disk.aof = (!self.config.append_only.is_on()).then(|| self.keyspace.clone());
-        self.disk.fsynced = self.keyspace.clone();
+        self.disk.aof_offset =
+            if self.profile.aof_keeps_offset { self.replication.offset } else { 0 };
+        self.fsync_aof();
         self.disk.aof_version = self.profile.dialect.dump_version;
     }
 
@@ -64,10 +88,10 @@ impl Server {
             (true, false) => {
                 self.discard_unwritten();
                 self.detach_aof();
-                self.disk.fsynced = self.aof_keys().clone();
+                self.close_aof();
             }
             (false, true) => self.rewrite_aof(),
-            (true, true) if fsync == Fsync::Always => self.disk.fsynced = self.aof_keys().clone(),
+            (true, true) if fsync == Fsync::Always => self.fsync_aof(),
             (true, true) | (false, false) => {}
         }
     }

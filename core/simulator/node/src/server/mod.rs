@@ -194,6 +194,8 @@ impl Server {
         let mut replication = Replication::new(&mut rng);
         if let Some(history) = found.history {
             replication.restore_from_rdb(history, role, now.seconds());
+        } else if profile.aof_keeps_offset {
+            replication.offset = found.aof_offset;
         }
         let disk = Disk::new(&found, &config, profile.dialect.dump_version, now.seconds());
         let work = WorkState::new(&config);

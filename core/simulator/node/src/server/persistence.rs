@@ -66,6 +66,8 @@ pub struct LoadedDataset {
     pub keyspace: Keyspace,
     /// The replication ID and offset recorded in the snapshot, if any.
     pub history: Option<(ReplId, u64)>,
+    /// The replication offset at the end of the AOF; 0 for a snapshot.
+    pub aof_offset: u64,
     /// The RDB version of the file; 0 if there is no file.
     pub rdb_version: u16,
     /// The file that is on disk but is not loaded: the snapshot with `appendonly yes`, otherwise
@@ -80,6 +82,10 @@ pub(super) struct Disk {
     /// The contents of the AOF, once they differ from the in-memory keyspace.
     pub(super) aof: Option<Keyspace>,
     pub(super) fsynced: Keyspace,
+    /// The replication offset at the end of the AOF.
+    pub(super) aof_offset: u64,
+    /// The same for its fsynced part.
+    pub(super) fsynced_offset: u64,
     /// The RDB version of the snapshot with which the AOF begins; 0 if there is no AOF.
     pub(super) aof_version: u16,
     /// The values of `appendonly` and `appendfsync` that were last applied.
@@ -98,7 +104,13 @@ impl LoadedDataset {
         history: Option<(ReplId, u64)>,
         rdb_version: u16,
     ) -> LoadedDataset {
-        LoadedDataset { keyspace: keyspace.clone(), history, rdb_version, other_file: None }
+        LoadedDataset {
+            keyspace: keyspace.clone(),
+            history,
+            aof_offset: 0,
+            rdb_version,
+            other_file: None,
+        }
     }
 }
 
@@ -116,6 +128,10 @@ impl Disk {
             (true, version) => version,
             (false, _) => other.as_ref().map_or(0, |aof| aof.rdb_version),
         };
+        let aof_offset = match config.append_only.is_on() {
+            true => found.aof_offset,
+            false => other.as_ref().map_or(0, |aof| aof.aof_offset),
+        };
         let (snapshot, aof) = if config.append_only.is_on() {
             (other, None)
         } else {
@@ -125,6 +141,8 @@ impl Disk {
             snapshot,
             fsynced: aof.as_ref().unwrap_or(&found.keyspace).clone(),
             aof,
+            aof_offset,
+            fsynced_offset: aof_offset,
             aof_version,
             aof_settings: (config.append_only, config.append_fsync),
             fsynced_at_s: now_s,
@@ -182,7 +200,9 @@ impl Server {
     pub fn on_disk(&self, end: FailureScope) -> LoadedDataset {
         let is_whole = end == FailureScope::Process || self.config.append_fsync == Fsync::Always;
         let keyspace = if is_whole { self.aof_keys() } else { &self.disk.fsynced };
-        let aof = LoadedDataset::file(keyspace, None, self.disk.aof_version);
+        let mut aof = LoadedDataset::file(keyspace, None, self.disk.aof_version);
+        aof.aof_offset = if is_whole { self.disk.aof_offset } else { self.disk.fsynced_offset };
+
         let snapshot = self.disk.snapshot.clone().unwrap_or_default();
         let (loaded, other) =
             if self.config_file.append_only.is_on() { (aof, snapshot) } else { (snapshot, aof) };
@@ -242,7 +262,7 @@ impl Server {
             Fsync::Never => now_s.saturating_sub(self.disk.fsynced_at_s) >= WRITE_BACK_S,
         };
         if self.config.append_only.is_on() && due {
-            self.disk.fsynced = self.aof_keys().clone();
+            self.fsync_aof();
             self.disk.fsynced_at_s = now_s;
         }
         let (changes, passed_s) =

@@ -184,7 +184,7 @@ impl Server {
             return Err(self.fail_shutdown(pending));
         }
         if self.config.append_only.is_on() {
-            self.disk.fsynced = self.aof_keys().clone();
+            self.close_aof();
             self.log(Notice::AofForced);
         }
         let has_save_points = !self.config.save_points().is_empty();

@@ -88,6 +88,8 @@ pub struct Profile {
     pub zones_spread: bool,
     /// Whether the deletion of keys in a lost slot is propagated.
     pub lost_keys_are_told: bool,
+    /// Whether the AOF records the replication offset, from which a restarted server counts on.
+    pub aof_keeps_offset: bool,
     /// Whether CLUSTER SETSLOT rejects migrating to, or importing from, the node itself.
     pub slots_open_to_others_only: bool,
     /// The prefix of the port's name in the invalid-port error of CLUSTER MEET.
@@ -175,6 +177,7 @@ impl Profile {
         unreadable_sync_keeps_keys: false,
         zones_spread: false,
         lost_keys_are_told: false,
+        aof_keeps_offset: false,
         slots_open_to_others_only: false,
         port_prefix: "TCP ",
         databases_shown: 16,
@@ -208,6 +211,7 @@ impl Profile {
         commands: &CommandRules::REDIS_8_0,
         forgetting_spreads: true,
         lost_keys_are_told: true,
+        aof_keeps_offset: true,
         shards_have_ids: true,
         port_prefix: "",
         databases_shown: 1,
@@ -246,6 +250,7 @@ impl Profile {
         replicas_know_open_slots: true,
         backlog_bytes: 10 << 20,
         old_roles_are_ignored: true,
+        aof_keeps_offset: false,
         ..Profile::REDIS_8_0
     };
 
