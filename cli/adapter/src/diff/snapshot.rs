@@ -131,8 +131,18 @@ pub fn take_snapshot(
                 seen.push_str(&value);
             }
         }
+
+        // The count of a loading node grows with the speed of its machine.
+        let keys = ViewKey { node, aspect: Aspect::Info, about: "db0".to_owned() };
+        if look.contains_key(&keys) && ask(node, &["INFO", "persistence"]).is_some_and(is_loading) {
+            look.remove(&keys);
+        }
     }
     look
+}
+
+fn is_loading(info: Reply) -> bool {
+    fields(&info, &["loading"]).iter().any(|(_, value)| value == "1")
 }
 
 pub(super) fn text_of(reply: &Reply) -> String {
@@ -253,6 +263,20 @@ mod tests {
             "7000> CLUSTER NODES, 127.0.0.1:7000: master - 1 connected 0-9",
         ];
         assert_eq!(shown, wanted);
+    }
+
+    #[test]
+    fn keys_are_counted_only_once_they_are_loaded() {
+        for (loading, is_counted) in [(1, false), (0, true)] {
+            let seen = take_snapshot(&[Port::new(7000).unwrap()], |_, words| {
+                Some(match words {
+                    ["INFO", "keyspace"] => Reply::bulk("db0:keys=213,expires=0\r\n"),
+                    ["INFO", "persistence"] => Reply::bulk(format!("loading:{loading}\r\n")),
+                    _ => Reply::Array(Vec::new()),
+                })
+            });
+            assert_eq!(seen.values().any(|value| value == "keys=213"), is_counted);
+        }
     }
 
     #[test]

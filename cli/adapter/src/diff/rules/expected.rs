@@ -26,6 +26,9 @@ const NOT_SIMULATED: &[&str] = &[
     "There is a child ",
     "Replica is about to load the RDB file received from the master, but there is a pending RDB",
     "No BGSAVE in progress, but another BG operation is active",
+    "Current BGSAVE has socket target",
+    "Can't attach the replica to the current BGSAVE",
+    "Waiting for end of BGSAVE for SYNC",
     "Reading from client: ",
     "Error writing to client: ",
     LATE_PASSWORD,
@@ -175,23 +178,28 @@ mod tests {
             action: Line::parse("$ run 1s").unwrap(),
             came: StepResult::default(),
         };
-        let observed = "AOF was enabled but there is already another background operation. An AOF \
-                        background was scheduled to start when possible.";
-        let found = Mismatch {
-            taken: &taken,
-            kind: Kind::Log,
-            place: "the log of 7003".to_owned(),
-            expected: vec!["no such line".to_owned()],
-            observed: observed.to_owned(),
-            at_ms: Some(0),
-            printed: None,
-            is_half_cut: false,
-            is_after_kill: false,
-            is_before_kill: false,
-            is_after_restore: false,
-            beside: vec![&taken],
-        };
-        assert_eq!(explained_by(&found), Some(&LOG));
+        let lines = [
+            "AOF was enabled but there is already another background operation. An AOF \
+             background was scheduled to start when possible.",
+            "Current BGSAVE has socket target. Waiting for next BGSAVE for SYNC",
+        ];
+        for observed in lines {
+            let found = Mismatch {
+                taken: &taken,
+                kind: Kind::Log,
+                place: "the log of 7003".to_owned(),
+                expected: vec!["no such line".to_owned()],
+                observed: observed.to_owned(),
+                at_ms: Some(0),
+                printed: None,
+                is_half_cut: false,
+                is_after_kill: false,
+                is_before_kill: false,
+                is_after_restore: false,
+                beside: vec![&taken],
+            };
+            assert_eq!(explained_by(&found), Some(&LOG), "{observed}");
+        }
     }
 
     #[test]
