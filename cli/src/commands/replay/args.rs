@@ -20,7 +20,7 @@ Examples:
   hashslot replay level-6 --on docker --step         in containers, step by step
   hashslot replay level-4 --on redis.example:6379    on your cluster, as a guest
   hashslot replay level-10 --on redis.example:6379 --allow-faults slots
-  hashslot replay level-6 --on compose:cluster --lend
+  hashslot replay level-8 --on compose:cluster --lend
   hashslot replay level-6 level-8 --fast --report html --out report.html
 
 The plan and each real reply go to standard error. The report compares the run with many simulated

@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use hashslot::certificates::{AUTHORITY, Certificates, KEY, NODE};
 use hashslot_tests::live::program;
 use hashslot_tests::wait::eventually;
-use hashslot_tests::{binary, ports};
+use hashslot_tests::{binary, ports, released_texts};
 
 use super::host::{Stepping, run};
 use crate::replay::common::folder;
@@ -75,8 +75,15 @@ fn a_guest_plays_and_cleans_with_tls_and_a_user() {
         command.args(tls).env("HASHSLOT_USER", user).current_dir(&folder);
         command
     };
+
+    // In today's level 10, only the simulated shop gets ASK. This text asks the servers itself.
+    let released = released_texts::of("448b81c9", "levels");
+    let with_ask = released.iter().find(|level| level.path().ends_with("10-move-a-slot.md"));
+    let with_ask = with_ask.unwrap().path().to_str().unwrap();
+
     for (user, lesson, tls, code, wanted) in [
-        ("admin", "level-10", &TLS[..], 0, "(error) ASK 2326 127.0.0.1:7001"),
+        ("admin", with_ask, &TLS[..], 0, "(error) ASK 2326 127.0.0.1:7001"),
+        ("admin", "level-10", &TLS, 0, "returned slot 2326"),
         ("app", "level-2", &TLS, 0, "Store a key with you"),
         ("app", "hash-slots", &TLS, 0, "CONFIG GET is refused"),
         ("app", "level-10", &TLS, 2, "could not be moved back"),
