@@ -106,6 +106,7 @@ pub fn App(props: &Props) -> Html {
                     is_wide={model.panels.is_terminal_wide}
                     is_docked={(model.is_sandbox() || model.is_workshop()) && worlds.shown == world}
                     lesson={model.key.clone()} source={model.lesson.clone()} motion={model.motion}
+                    is_held={model.revealed().is_some_and(|revealed| revealed.is_held)}
                     queue={model.terminal_queue.clone()} />
             </ContextProvider<LabClient>>
         }

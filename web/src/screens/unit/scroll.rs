@@ -68,6 +68,10 @@ pub fn use_reading_position(
         if is_following {
             mark_read_in_view();
         }
+        // Enter runs a block even while its button is below the fold. Its picture must be seen.
+        if let Some(picture) = element(".in-text:has(+ * .step.playing)") {
+            mark_read_above(top(&picture));
+        }
         if !is_in_editor() {
             show_next_action();
         }

@@ -62,6 +62,10 @@ pub fn use_task(
 
 /// The goal that the learner works on.
 pub fn open_goal(props: &Props) -> Option<&Goal> {
+    // The learner has not seen its card yet.
+    if props.is_held {
+        return None;
+    }
     current_goal(props.source.as_deref()?, props.shown.as_deref()?)
 }
 

@@ -61,6 +61,8 @@ pub struct Props {
     pub lesson: Option<AttrValue>,
     pub source: Option<Arc<Lesson>>,
     pub motion: Playback,
+    /// Whether the lesson's text still waits for playback, although the lab has moved on.
+    pub is_held: bool,
     pub queue: TerminalQueue,
 }
 
