@@ -19,8 +19,10 @@ window.backRowFaults = () => {
   if (innerWidth === 1280) {
     // A listing may be smaller.
     const prose = slide?.matches(".text:not(:has(pre)), .task") ? slide : caption;
-    if (prose?.checkVisibility() && sizeOf(prose) < PROSE_MIN) {
-      report(`prose of ${sizeOf(prose)} px`);
+    for (const text of [prose, slide?.querySelector(".text .scroll td")]) {
+      if (text?.checkVisibility() && sizeOf(text) < PROSE_MIN) {
+        report(`prose of ${sizeOf(text)} px`);
+      }
     }
 
     const isStageSeen = !slide || slide.dataset.fit === "0";

@@ -84,6 +84,7 @@ async fn a_remote_moves_a_slider_and_leads_on_to_the_unit_that_students_play() {
     page.wait_for_text("#for-students", "?plan=distributed-systems#lesson=is-it-really-dead").await;
     page.page_down().await;
     page.wait_for_text(".turn-top h1", "Is it really dead?").await;
+    assert_eq!(faults_to_the_end(&page).await, Vec::<String>::new());
     page.assert_clean().await;
 }
 

@@ -24,7 +24,7 @@ pub struct Props {
 pub fn Mirror(Props { side, original }: &Props) -> Html {
     let root = use_node_ref();
     let is_projected = original.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
-    let (size, _) = projection::of(use_size(&root), is_projected, true);
+    let (size, _) = projection::of(use_size(&root), is_projected);
     let sky = use_memo((), |()| Animator::default());
     let flowing = use_mut_ref(Vec::new);
 

@@ -112,7 +112,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let root = use_node_ref();
     let is_projected = props.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
     let is_side = props.shown.as_deref().is_some_and(experiment::has_two_sides);
-    let (size, zoom) = projection::of(use_size(&root), is_projected, is_side);
+    let (size, zoom) = projection::of(use_size(&root), is_projected);
     let open = use_state_eq(|| None::<MenuKind>);
     let chosen = use_state_eq(|| None::<u16>);
     let is_splitting = use_state_eq(|| false);

@@ -1,19 +1,28 @@
 //! The stage on a projector: a small stage, enlarged.
 
+use gloo::utils::document_element;
 use hashslot_base::{Layer, Layers};
 use hashslot_stage::geometry::Size;
 
 use crate::lab::ViewState;
 
-/// The least size of the layout. On a screen of 1280x720, its smallest labels get 20 px.
-const SMALLEST: Size = Size { width: 700.0, height: 330.0 };
+/// The screen for which `projector.css` gives its lengths.
+const SCREEN: Size = Size { width: 1280.0, height: 720.0 };
+/// The enlargement on that screen, which gives the smallest labels 20 px.
+const ZOOM: f64 = 1.8;
 
 /// The size to lay out for a stage of `size`, and the factor by which it is then enlarged.
-/// `is_side` says that it is one of two, which share the width.
-pub fn of(size: Option<Size>, is_projected: bool, is_side: bool) -> (Option<Size>, Option<f64>) {
+///
+/// The factor depends on the window alone, so that labels keep their size when a heading, a frame
+/// or a second side takes room from the stage.
+pub fn of(size: Option<Size>, is_projected: bool) -> (Option<Size>, Option<f64>) {
     let Some(Size { width, height }) = size.filter(|_| is_projected) else { return (size, None) };
-    let least_width = if is_side { SMALLEST.width / 2.0 } else { SMALLEST.width };
-    let zoom = (width / least_width).min(height / SMALLEST.height).max(1.0);
+
+    let viewport = document_element();
+    let across = f64::from(viewport.client_width()) / SCREEN.width;
+    let down = f64::from(viewport.client_height()) / SCREEN.height;
+    let zoom = (ZOOM * across.min(down)).max(1.0);
+
     let size = Size { width: (width / zoom).round(), height: (height / zoom).round() };
     (Some(size), Some(zoom))
 }

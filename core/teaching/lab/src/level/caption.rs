@@ -84,8 +84,11 @@ pub(super) fn of_fault(step: &Step) -> Option<Message> {
         Step::Partition(_) => message!("The network splits."),
         Step::Heal(_) => message!("The network works again."),
         Step::Machine(MachineStep::Act { action, domain, .. }) => {
-            let (Domain::Machine(name) | Domain::Zone(name)) = domain;
-            let name = name.to_string();
+            // A zone's name is often one letter, which would read as a word of the sentence.
+            let name = match domain {
+                Domain::Machine(name) => Message::verbatim(name.to_string()),
+                Domain::Zone(name) => message!("Zone {name}", name = name.to_string()),
+            };
             match action {
                 DomainAction::Crash => message!("{name} loses power, with all its servers.", name),
                 DomainAction::Isolate => message!("The network splits."),

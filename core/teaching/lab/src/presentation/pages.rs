@@ -36,9 +36,11 @@ pub fn of_prose(nodes: &[&Node]) -> Vec<Markdown> {
 }
 
 fn parts_of(node: &Node) -> Vec<Node> {
-    // A remote cannot unfold a note.
+    // A remote cannot unfold a note. Each of its pages repeats the title.
     if let Some((title, text)) = node.as_note() {
-        return vec![Node::Quote([&[Node::Paragraph(title.to_vec())], text].concat())];
+        let title = Node::Paragraph(title.to_vec());
+        let titled = |page: Markdown| Node::Quote([vec![title.clone()], page.nodes].concat());
+        return of_prose(&Vec::from_iter(text)).into_iter().map(titled).collect();
     }
 
     match node {
@@ -103,4 +105,20 @@ fn leads_on(page: &Markdown) -> bool {
 
 fn is_figure(node: &Node) -> bool {
     matches!(node, Node::Code { language, .. } if language == FIGURE_TAG)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_note_takes_several_pages_under_its_title() {
+        let note = Markdown::parse(&format!("> ### Checks\n{}", "> - item\n".repeat(12)));
+        let pages = of_prose(&Vec::from_iter(&note.nodes));
+
+        let texts = Vec::from_iter(pages.iter().map(Markdown::plain_text));
+        assert!(texts.iter().all(|text| text.starts_with("Checks")), "{texts:?}");
+        let items = Vec::from_iter(texts.iter().map(|text| text.matches("item").count()));
+        assert_eq!(items, [5, 5, 2]);
+    }
 }

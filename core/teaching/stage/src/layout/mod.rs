@@ -293,6 +293,12 @@ impl Layout {
         self.spots.insert(entry.port, Placement { area, hue: entry.hue, row });
     }
 
+    /// Whether a card has room for a row below its header.
+    fn has_rows(&self) -> bool {
+        self.density == Density::Cards
+            && self.spots.values().any(|spot| self.metrics.rows(spot.area.height()) > 0)
+    }
+
     /// The area of a node, if it is on the stage.
     pub fn area(&self, port: u16) -> Option<Rect> {
         self.spots.get(&port).map(|spot| spot.area)
@@ -346,6 +352,10 @@ mod tests {
         [(1020.0, 726.0), (946.0, 480.0), (390.0, 340.0), (683.0, 240.0)];
 
     fn layout(masters: u16, replicas: u16, (width, height): (f64, f64)) -> Layout {
+        plan(masters, replicas).layout(Size { width, height })
+    }
+
+    fn plan(masters: u16, replicas: u16) -> LayoutPlan {
         let entry =
             |index, row| ColumnEntry { port: 7000 + index + row * masters, hue: Some(index) };
         let column = |index| (0..=replicas).map(|row| entry(index, row)).collect();
@@ -356,7 +366,15 @@ mod tests {
             ..Default::default()
         };
         let columns = Columns((0..masters).map(column).collect());
-        LayoutPlan { columns, options, empty_machines: Vec::new() }.layout(Size { width, height })
+        LayoutPlan { columns, options, empty_machines: Vec::new() }
+    }
+
+    #[test]
+    fn a_low_side_gives_up_its_bar_for_the_rows_of_its_cards() {
+        let side = |height| plan(3, 2).for_side().layout(Size { width: 350.0, height });
+        assert!(side(282.0).has_rows());
+        assert_eq!(side(282.0).bar.height(), 0.0);
+        assert!(side(400.0).bar.height() > 0.0);
     }
 
     #[test]

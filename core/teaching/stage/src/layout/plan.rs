@@ -248,6 +248,17 @@ impl LayoutPlan {
     /// names, the clients give way, and then the bar.
     pub fn layout(&self, size: Size) -> Layout {
         let layout = Layout::of(self, size);
+
+        // The rows of the cards, such as votes, show how a design differs from Redis. So they
+        // matter more than the bar.
+        if self.options.is_side && !layout.has_rows() {
+            let options = LayoutOptions { has_bar: false, ..self.options };
+            let without_bar = Layout::of(&LayoutPlan { options, ..self.clone() }, size);
+            if without_bar.has_rows() {
+                return without_bar;
+            }
+        }
+
         let is_labelled =
             |layout: &Layout| layout.spots.values().all(|spot| spot.area.width() >= LABELLED_MIN);
         if is_labelled(&layout)

@@ -40,7 +40,8 @@ impl LinkState {
         let is_cut = sources.stage.faults.iter().any(cuts) && sources.stage.seen_by.is_none();
         let is_covered = LinkState::is_covered(sources, node);
         let is_orphan = sources.node(master).is_some_and(|node| node.truth == ProcessStatus::Gone);
-        let down = || (message!("link down"), message!(context "link": "down"), Tone::Bad);
+        // On a card, "down" alone would read as the state of the node.
+        let down = || (message!("link down"), message!("no link"), Tone::Bad);
         let (label, word, tone) = match (replication.link?, replication.resync) {
             _ if node.truth == ProcessStatus::Gone => down(),
             _ if is_orphan && sources.stage.seen_by.is_none() => down(),
