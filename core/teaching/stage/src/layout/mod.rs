@@ -153,10 +153,13 @@ impl Layout {
         let bands = Bands::of(plan, size, 0.0);
         let layout = Layout::within(&bands, plan, size);
         let slack = bands.nodes.bottom - layout.floor;
-        match plan.options.is_level && slack > 0.0 {
-            true => Layout::within(&Bands::of(plan, size, slack), plan, size),
-            false => layout,
+        if !plan.options.is_level || slack <= 0.0 {
+            return layout;
         }
+
+        // On a low stage, centring the picture can cost the cards their only row.
+        let centred = Layout::within(&Bands::of(plan, size, slack), plan, size);
+        if layout.has_rows() && !centred.has_rows() { layout } else { centred }
     }
 
     fn within(bands: &Bands, plan: &LayoutPlan, size: Size) -> Layout {
@@ -371,10 +374,14 @@ mod tests {
 
     #[test]
     fn a_low_side_gives_up_its_bar_for_the_rows_of_its_cards() {
-        let side = |height| plan(3, 2).for_side().layout(Size { width: 350.0, height });
-        assert!(side(282.0).has_rows());
-        assert_eq!(side(282.0).bar.height(), 0.0);
-        assert!(side(400.0).bar.height() > 0.0);
+        let mut plan = plan(3, 2).for_side();
+        plan.options.is_level = true;
+        for width in [350.0, 704.0] {
+            let side = |height| plan.layout(Size { width, height });
+            assert!(side(282.0).has_rows());
+            assert_eq!(side(282.0).bar.height(), 0.0);
+            assert!(side(400.0).bar.height() > 0.0);
+        }
     }
 
     #[test]

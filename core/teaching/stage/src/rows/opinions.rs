@@ -51,7 +51,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         let row = Row::tag(1, Tone::Bad, message!("same slots as {owner}", owner));
         let candidacy = sources.scene.node(node.port).and_then(|scene| scene.opinions.candidacy);
         rows.push(match candidacy {
-            Some(Candidacy::Unasked) => row.or(message!("second master")),
+            Some(Candidacy::Unasked) => row.or(message!("2nd master")),
             _ => row.or(message!("old master")),
         });
     }
