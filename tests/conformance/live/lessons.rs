@@ -46,7 +46,7 @@ fn every_shipped_lesson_holds_on_real_nodes() {
         .filter(|it| !declares_data(it) && !needs_newer_server(it))
         .map(|builtin| {
             let lesson = Lesson::parse(builtin.file, builtin.source);
-            Arc::new(lesson.expect("a test reads every lesson"))
+            Arc::new(lesson.expect("a test reads every lesson").solved())
         });
     let lessons: Vec<_> =
         lessons.filter(|lesson| !uses_partitions(lesson) || can_partition()).collect();
