@@ -46,6 +46,8 @@ async fn levels_are_won_and_fit_on_a_desktop_and_a_phone() {
             let name = |part: &str| format!("chinese-{device:?}-{:02}-{part}", index + 1);
             let way = way(index);
             for (number, gesture) in way.iter().enumerate() {
+                player.page.wait_until_stable().await;
+                player.page.read_on().await;
                 player.make(gesture).await;
                 faults.extend(player.page.clipped_texts().await);
                 if number == way.len() / 2 - 1 {

@@ -41,6 +41,19 @@ impl Page {
         panic!("{selector} cannot be reached by Tab");
     }
 
+    /// Like [`Page::tab_to`], with Shift+Tab.
+    async fn tab_back_to(&self, selector: &str) {
+        for _ in 0..TAB_STOPS_MAX {
+            self.press_with_shift(key::TAB).await;
+            self.evaluate(&format!("return {SCROLL_ENDED};")).await;
+            self.assert_focus_visible().await;
+            if self.has_focus(selector).await {
+                return;
+            }
+        }
+        panic!("{selector} cannot be reached by Shift+Tab");
+    }
+
     /// Cycles through all tab stops. Returns their names in order, and a description of each one
     /// whose focus is not visible.
     pub async fn tab_around(&self) -> (Vec<String>, Vec<String>) {
@@ -79,7 +92,10 @@ impl Page {
             Value::from(selector)
         );
         let focus = self.wait_in_page(&script).await;
-        if focus == "elsewhere" {
+        if focus == "elsewhere" && self.has_focus("#terminal-line").await {
+            // A typed goal focuses the terminal, which comes after the lesson in the tab order.
+            self.tab_back_to(selector).await;
+        } else if focus == "elsewhere" {
             self.tab_to(selector).await;
         } else if !focus["trouble"].is_null() {
             self.scroll_to_focus().await;

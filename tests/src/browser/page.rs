@@ -217,6 +217,12 @@ impl Page {
         keys.perform().await.unwrap_or_else(|error| panic!("{key} cannot be pressed: {error}"));
     }
 
+    pub(super) async fn press_with_shift(&self, key: &str) {
+        const SHIFT: char = '\u{e008}';
+        let keys = self.session.action_chain().key_down(SHIFT).send_keys(key).key_up(SHIFT);
+        keys.perform().await.unwrap_or_else(|error| panic!("{key} cannot be pressed: {error}"));
+    }
+
     /// Runs `script` as the body of a JavaScript function and returns its result.
     pub async fn evaluate(&self, script: &str) -> Value {
         let answer = self.session.execute(script, Vec::new()).await;
