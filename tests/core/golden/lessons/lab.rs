@@ -1,6 +1,7 @@
 //! Plays a lesson through the serialized lab protocol, with the requests that the web app sends.
 
 use hashslot_core::lab::{Pause, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core::node::Opinion;
 use hashslot_core_tests::test_lab::TestLab;
 
@@ -13,12 +14,19 @@ const LINK_MAX: usize = 2_048;
 pub fn plays_in_the_lab(file: &LessonFile) {
     let stage = StageCheck::new(file.parse());
     let (mut page, last) = played(file, &stage);
-    assert!(last.branch().is_none());
+    assert_eq!(last.branch().is_some(), ends_with_an_experiment(&file.parse()));
     assert!(!last.lesson.done.is_empty());
     let present = page.present();
     assert!(present.is_present && present.elapsed == last.present);
     assert_link(file, &mut page);
     checked_opinions(&mut page, &last, &stage);
+}
+
+/// Whether only text and quizzes follow an experiment. Its result then stays on the stage.
+fn ends_with_an_experiment(lesson: &Lesson) -> bool {
+    let is_only_read = |block: &&Block| block.is_text() || matches!(block, Block::Quiz(_));
+    let last = lesson.blocks.iter().rfind(|block| !is_only_read(block));
+    matches!(last, Some(Block::Task(task)) if task.experiment.is_some())
 }
 
 /// Asserts that the checks of opinions and of message labels have something to check.

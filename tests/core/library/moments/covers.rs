@@ -22,7 +22,7 @@ pub fn check(viewer: &Viewer, predict: &Predict) {
         assert!(viewer.shown.is_present, "{question}: the picture is of an earlier time");
 
         let open = viewer.draw(size, None);
-        for node in &viewer.shown.stage.nodes {
+        for node in viewer.shown.stage.nodes.iter().filter(|node| !viewer.hides(node.port)) {
             check_card(covered.card(node.port), open.card(node.port), &question);
         }
         check_answers(viewer, &covered, predict);

@@ -133,6 +133,13 @@ impl Viewer {
         Cover::at_question(predict, &self.snapshot(), hidden)
     }
 
+    /// Whether a `look` block has left this node out, so that it has no card.
+    pub fn hides(&self, port: u16) -> bool {
+        let framing = self.lesson.framing_at(self.shown.lesson.block);
+        let kept = framing.map_or(&[][..], |framing| &framing.nodes);
+        !kept.is_empty() && kept.iter().all(|it| it.number() != port)
+    }
+
     /// Draws the cards.
     pub fn draw(&self, size: Size, cover: Option<&Cover>) -> Part {
         let (setup, snapshot) = (StageSetup::of(&self.lesson, false), self.snapshot());

@@ -57,13 +57,7 @@ fn check(viewer: &mut Viewer) -> bool {
 
 /// Whether the caption speaks of a node that a `look` block has left out, and so has no card.
 fn names_a_hidden_node(viewer: &Viewer) -> bool {
-    let framing = viewer.lesson.framing_at(viewer.shown.lesson.block);
-    let Some(kept) = framing.map(|it| &it.nodes).filter(|kept| !kept.is_empty()) else {
-        return false;
-    };
-
-    let is_hidden = |port: &&u16| kept.iter().all(|it| it.number() != **port);
-    let mut hidden = viewer.shown.ports.iter().filter(is_hidden);
+    let mut hidden = viewer.shown.ports.iter().filter(|port| viewer.hides(**port));
     hidden.any(|port| viewer.caption().contains(&port.to_string()))
 }
 
