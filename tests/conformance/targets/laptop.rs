@@ -12,6 +12,7 @@ use std::time::Duration;
 
 use hashslot::real::Target;
 use hashslot::real::docker::{Docker, Reach};
+use hashslot_tests::binary;
 use hashslot_tests::live::engine::{
     self, DockerInspector, HELPER_IMAGE, HELPER_VAR, docker, image,
 };
@@ -207,6 +208,29 @@ fn without_loopback_aliases_the_default_target_is_docker_if_it_answers() {
             assert!(said.contains("ifconfig lo0 alias"), "{said}");
         }
     }
+}
+
+/// A busy machine can delay a handshake until Redis gives it up. Here a firewall does that.
+#[test]
+fn the_cluster_forms_after_its_first_handshakes_have_expired() {
+    let (Some(_), true) = (program(), can_partition()) else { return };
+    let Some(laptop) = StandIn::with(Engine::Missing) else { return };
+    write_lesson(&laptop, PING);
+
+    // The bus of 7000 stays closed for three node timeouts after the first attempt to connect.
+    let script = r#"
+        nft add table ip slow
+        nft add chain ip slow bus '{ type filter hook output priority 0; }'
+        nft add rule ip slow bus tcp dport 17000 counter drop
+        "$0" test made.md --on processes &
+        timeout 60 sh -c 'while nft list table ip slow | grep -q "packets 0"; do sleep 0.1; done'
+        sleep 3
+        nft delete table ip slow
+        wait $!
+    "#;
+    let mut command = laptop.as_root("sh");
+    command.args(["-ec", script]).arg(binary()).current_dir(laptop.home());
+    verdict(command.output()).unwrap();
 }
 
 #[test]

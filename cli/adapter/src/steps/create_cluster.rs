@@ -17,6 +17,7 @@ use hashslot_host::progress;
 
 use crate::backend::settings::PING_PERIOD;
 use crate::error::LiveError;
+use crate::observe::topology::Topology;
 use crate::steps::Cluster;
 use crate::stop;
 
@@ -42,9 +43,10 @@ pub fn create_cluster(cluster: &mut Cluster, setup: &Setup) -> Result<(), LiveEr
     }
     set_repl_delays(cluster, &ports, ["0", "1"])?;
     join(cluster, setup, &ports)?;
-    let all_joined =
-        |cluster: &mut Cluster| ports.iter().all(|&port| has_joined(cluster, port, &ports));
-    wait_until(cluster, "all nodes know each other", all_joined)?;
+    wait_until(cluster, "all nodes know each other", |cluster| {
+        repeat_lost_handshakes(cluster, setup, &ports);
+        ports.iter().all(|&port| has_joined(cluster, port, &ports))
+    })?;
     attach_replicas(cluster, setup, &ports)?;
     let all_in_step = |cluster: &mut Cluster| replicas_synced(cluster, setup, &ports);
     wait_until(cluster, "all replicas are up to date", all_in_step)?;
@@ -102,14 +104,40 @@ fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Live
         let epoch = (index + 1).to_string();
         expect_ok(cluster, port, &["CLUSTER", "SET-CONFIG-EPOCH", &epoch])?;
     }
-    let first = cluster.backend.peer_addr(ports[0]);
-    let first = first.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
-    let (ip, port) = (first.ip().to_string(), first.port().to_string());
-    let bus_port = setup.addr_of(ports[0]).bus_port.to_string();
+    ports[1..].iter().try_for_each(|&other| meet(cluster, setup, other, ports[0]))
+}
+
+fn meet(cluster: &mut Cluster, setup: &Setup, node: Port, peer: Port) -> Result<(), LiveError> {
+    let address = cluster.backend.peer_addr(peer);
+    let address = address.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
+    let (ip, port) = (address.ip().to_string(), address.port().to_string());
+    let bus_port = setup.addr_of(peer).bus_port.to_string();
+    expect_ok(cluster, node, &["CLUSTER", "MEET", &ip, &port, &bus_port])
+}
+
+/// Sends MEET again where a handshake with the first node has expired. Redis gives one up for good
+/// after the node timeout, and a busy machine can take longer than a lesson's short timeout.
+fn repeat_lost_handshakes(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) {
     for &other in &ports[1..] {
-        expect_ok(cluster, other, &["CLUSTER", "MEET", &ip, &port, &bus_port])?;
+        // In this order: the first node has its entry by the time that the other one has the PONG.
+        let views = [other, ports[0]].map(|port| cluster.topology(port));
+        if let [Some(of_other), Some(of_first)] = &views
+            && is_handshake_lost(of_other, of_first)
+        {
+            // If this fails, the next poll tries again.
+            let _ = meet(cluster, setup, other, ports[0]);
+        }
     }
-    Ok(())
+}
+
+/// Whether one of two nodes does not know the other, and neither has a handshake in progress.
+fn is_handshake_lost(a: &Topology, b: &Topology) -> bool {
+    let knows = |view: &Topology, peer: &Topology| {
+        peer.myself().is_some_and(|peer| view.row(peer.id).is_some())
+    };
+    let have_met = knows(a, b) && knows(b, a);
+    let is_in_progress = a.rows.iter().chain(&b.rows).any(|row| row.has("handshake"));
+    !have_met && !is_in_progress
 }
 
 fn attach_replicas(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), LiveError> {
