@@ -110,7 +110,8 @@ fn join(cluster: &mut Cluster, setup: &Setup, ports: &[Port]) -> Result<(), Live
 fn meet(cluster: &mut Cluster, setup: &Setup, node: Port, peer: Port) -> Result<(), LiveError> {
     let address = cluster.backend.peer_addr(peer);
     let address = address.ok_or_else(|| LiveError::invalid("a stage needs a node"))?;
-    let (ip, port) = (address.ip().to_string(), address.port().to_string());
+    let ip = address.ip().to_string();
+    let port = address.port().to_string();
     let bus_port = setup.addr_of(peer).bus_port.to_string();
     expect_ok(cluster, node, &["CLUSTER", "MEET", &ip, &port, &bus_port])
 }
