@@ -248,9 +248,9 @@ fn clean_removes_containers_of_the_dead_and_nothing_else() {
     let Some(docker) = containers() else { return };
     let _alone = lock_clean();
     let inspector = DockerInspector::new();
-    let foreign = ["redis-7000", "hashslot-redis-7000"];
-    inspector.create_foreign(foreign[0], &[]);
-    inspector.create_foreign(foreign[1], &[("hashslot.runner", "another program")]);
+    let unlabelled = inspector.create_foreign("redis-7000", &[]);
+    let labelled =
+        inspector.create_foreign("hashslot-redis-7000", &[("hashslot.runner", "another program")]);
     let mut alive = Stage::start(&[&docker]);
     let mut killed = Stage::start(&[&docker]);
     killed.signal("KILL");
@@ -273,11 +273,18 @@ fn clean_removes_containers_of_the_dead_and_nothing_else() {
     assert!(is_listening(&alive.addresses[0]), "its run is still active: {output}");
     assert_eq!(inspector.created_by(alive.pid()).len(), 7);
     assert!(alive.end().success());
-    for name in foreign {
-        let there = inspector.resources();
-        assert!(there.iter().any(|(other, _)| other == name), "{name} is gone: {there:?}");
-        inspector.remove_foreign(name);
-    }
+    assert!(unlabelled.exists() && labelled.exists(), "{output}");
+}
+
+#[test]
+fn a_test_that_wants_the_name_of_a_container_leaves_that_container_alone() {
+    let Some(_) = docker() else { return };
+    let inspector = DockerInspector::new();
+    let name = format!("hashslot-tests-taken-{}", std::process::id());
+    let earlier = inspector.create_foreign(&name, &[]);
+
+    drop(inspector.create_foreign(&name, &[]));
+    assert!(earlier.exists());
 }
 
 #[test]

@@ -6,20 +6,18 @@ use std::collections::{BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
-use std::thread::sleep;
-use std::time::Duration;
 use std::{fs, io};
 
 use bollard::models::ContainerCreateBody;
 use bollard::query_parameters::{
     CreateContainerOptionsBuilder, ListContainersOptionsBuilder, ListNetworksOptions,
-    RemoveContainerOptionsBuilder, RemoveImageOptions,
+    RemoveImageOptions,
 };
 use hashslot::real::docker::Docker;
 use tokio::runtime::{Builder, Runtime};
 
 use super::program;
-use crate::report::{retried, skip};
+use crate::report::skip;
 
 /// The variable that names the image of helper containers, and the one built from local binaries.
 pub const HELPER_VAR: &str = "HASHSLOT_HELPER_IMAGE";
@@ -121,10 +119,6 @@ fn find(program: &Path) -> io::Result<PathBuf> {
     fs::canonicalize(found.ok_or(io::ErrorKind::NotFound)?)
 }
 
-/// The number of retries for creating a container, and the pause between them.
-const TRIES: usize = 5;
-const PAUSE: Duration = Duration::from_secs(1);
-
 /// A separate Docker client that inspects the daemon's state independently of the code under test.
 pub struct DockerInspector {
     api: bollard::Docker,
@@ -175,8 +169,10 @@ impl DockerInspector {
     }
 
     /// Creates a stopped container that hashslot does not own.
-    pub fn create_foreign(&self, name: &str, labels: &[(&str, &str)]) {
-        self.remove_foreign(name);
+    ///
+    /// The name may belong to a node of another test, or to a container of the developer. The new
+    /// container then gets a suffix, as those of hashslot do.
+    pub fn create_foreign(&self, name: &str, labels: &[(&str, &str)]) -> ForeignContainer<'_> {
         let labels = labels.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned()));
         let body = ContainerCreateBody {
             image: Some(image()),
@@ -184,34 +180,42 @@ impl DockerInspector {
             labels: Some(labels.collect()),
             ..ContainerCreateBody::default()
         };
-        let create = || {
+        let create = |name: &str| {
             let options = CreateContainerOptionsBuilder::default().name(name).build();
             self.runtime.block_on(self.api.create_container(Some(options), body.clone()))
         };
-        // The daemon may reject the request while it creates or removes other containers.
-        let mut made = create();
-        for _ in 0..TRIES {
-            if let Err(error) = &made {
-                retried(name, &error.to_string());
-                sleep(PAUSE);
-                made = create();
-            }
-        }
-        made.expect("the engine makes a container");
+
+        let made = create(name).or_else(|_| create(&format!("{name}-{}", std::process::id())));
+        ForeignContainer { inspector: self, id: made.expect("the engine makes a container").id }
     }
 
     pub fn remove_image(&self, name: &str) {
         self.run(self.api.remove_image(name, None::<RemoveImageOptions>, None));
     }
 
-    pub fn remove_foreign(&self, name: &str) {
-        let options = RemoveContainerOptionsBuilder::default().force(true).build();
-        // The container may not exist.
-        let _ = self.runtime.block_on(self.api.remove_container(name, Some(options)));
-    }
-
     fn run<T>(&self, request: impl Future<Output = Result<T, bollard::errors::Error>>) -> T {
         self.runtime.block_on(request).expect("the engine does as it is asked")
+    }
+}
+
+/// A container from [`DockerInspector::create_foreign`]. It is removed on drop, by its ID.
+pub struct ForeignContainer<'a> {
+    inspector: &'a DockerInspector,
+    id: String,
+}
+
+impl ForeignContainer<'_> {
+    pub fn exists(&self) -> bool {
+        let DockerInspector { api, runtime } = self.inspector;
+        runtime.block_on(api.inspect_container(&self.id, None)).is_ok()
+    }
+}
+
+impl Drop for ForeignContainer<'_> {
+    fn drop(&mut self) {
+        let DockerInspector { api, runtime } = self.inspector;
+        // After a failed test, it may be gone already.
+        let _ = runtime.block_on(api.remove_container(&self.id, None));
     }
 }
 
