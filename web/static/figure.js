@@ -184,14 +184,32 @@ class LiveFigure {
     const { content } = Object.assign(document.createElement("template"), { innerHTML: svg });
     this.offerNodes(content);
     const holder = this.root.querySelector(isNarrow ? ".live-narrow" : ".live-wide");
-    patch(holder.firstElementChild, content.firstElementChild);
+    this.keepReadingPosition(holder, () => {
+      patch(holder.firstElementChild, content.firstElementChild);
+      if (this.sentence.textContent !== sentence) this.sentence.textContent = sentence;
+    });
 
-    if (this.sentence.textContent !== sentence) this.sentence.textContent = sentence;
     for (const evidence of this.root.querySelectorAll(".live-confirmed")) {
       evidence.hidden = evidence.dataset.position !== position;
     }
     this.root.dataset.live = "true";
     this.root.ariaBusy = String(this.queue.length > 0);
+  }
+
+  /**
+   * A figure grows with its first frame. If the reader has passed it by then, that would push the
+   * text away, because the column of a unit has no scroll anchoring.
+   * @param {Element} holder The element of the picture.
+   * @param {() => void} change
+   */
+  keepReadingPosition(holder, change) {
+    const column = this.root.dataset.live ? null : this.root.closest("main.unit");
+    const box = (element) => element.getBoundingClientRect();
+    if (!column || box(holder).bottom > box(column).top) return change();
+
+    const height = this.root.offsetHeight;
+    change();
+    column.scrollBy({ top: this.root.offsetHeight - height, behavior: "instant" });
   }
 
   /** @param {unknown} error */
