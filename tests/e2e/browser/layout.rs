@@ -40,8 +40,9 @@ async fn inspect(screen: Screen, usual: &[&str]) {
         });
     let incidents = BUILTIN_INCIDENTS
         .iter()
-        .take(if seeds::is_thorough() { usize::MAX } else { 1 })
-        .map(|incident| (incident.id, "#declare", "return layout.incident();".to_owned()));
+        .enumerate()
+        .filter(|(index, it)| *index == 0 || usual.contains(&it.id) || seeds::is_thorough())
+        .map(|(_, incident)| (incident.id, "#declare", "return layout.incident();".to_owned()));
     let mut faults = Vec::new();
     for (id, first_action, script) in lessons.chain(incidents) {
         let page = browser.open(&server.lesson(id), screen, Theme::Light).await;
@@ -67,7 +68,9 @@ async fn nothing_is_covered_on_a_phone() {
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_small_phone() {
-    inspect(Screen { width: 360, height: 640 }, &["why-a-cluster"]).await;
+    // The second has a figure above a block of steps, and the third a long introduction.
+    let usual = ["why-a-cluster", "how-keys-move", "paid-but-no-order"];
+    inspect(Screen { width: 360, height: 640 }, &usual).await;
 }
 
 #[tokio::test]
