@@ -120,8 +120,7 @@ impl Page {
     /// `TARGET_MIN` or covered by another element.
     async fn tap_target(&self, selector: &str) -> Point {
         self.find(selector).await;
-        let script =
-            format!("const wanted = document.querySelector({});{HIT_TEST}", json!(selector));
+        let script = format!("const selector = {};{HIT_TEST}", json!(selector));
         let reached = self.wait_for_value(&script).await;
         if let Some(problem) = reached["trouble"].as_str() {
             panic!("{selector} cannot be tapped: {problem}");
@@ -163,19 +162,26 @@ const RECORD_TAP: &str = "
         for (const kind of ['click', 'contextmenu']) addEventListener(kind, () => hear(kind), once);
     });";
 
-/// JavaScript that hit-tests the center of `wanted`. A label counts as part of its field, since
-/// tapping either has the same effect.
+/// JavaScript that hit-tests the center of what `selector` matches. It waits for the layout, which
+/// follows a scroll or a new card by a frame. A label counts as part of its field, since tapping
+/// either has the same effect.
 const HIT_TEST: &str = "
-    if (!wanted) return null;
-    wanted.scrollIntoView({ block: 'center', inline: 'nearest', behavior: 'instant' });
-    const whole = wanted.closest('label') ?? wanted;
-    const box = whole.getBoundingClientRect();
-    const [x, y] = [box.left + box.width / 2, box.top + box.height / 2];
-    const met = document.elementFromPoint(x, y);
-    const isIt = met && (whole.contains(met) || met.contains(whole) && met.closest('label'));
-    if (isIt) return { x, y, width: box.width, height: box.height };
-    const who = met ? `${met.tagName} ${met.id} ${met.getAttribute('class')}` : 'nothing';
-    return { trouble: `at ${x}, ${y} there is ${who}` };";
+    const show = () => {
+        const wanted = document.querySelector(selector);
+        wanted?.scrollIntoView({ block: 'center', inline: 'nearest', behavior: 'instant' });
+        return wanted?.closest('label') ?? wanted;
+    };
+    show();
+    return pageClock.settleLayout().then(show).then((whole) => {
+        if (!whole) return null;
+        const box = whole.getBoundingClientRect();
+        const [x, y] = [box.left + box.width / 2, box.top + box.height / 2];
+        const met = document.elementFromPoint(x, y);
+        const isIt = met && (whole.contains(met) || met.contains(whole) && met.closest('label'));
+        if (isIt) return { x, y, width: box.width, height: box.height };
+        const who = met ? `${met.tagName} ${met.id} ${met.getAttribute('class')}` : 'nothing';
+        return { trouble: `at ${x}, ${y} there is ${who}` };
+    });";
 
 /// The intermediate positions on a straight line.
 fn interpolate(from: Point, to: Point) -> impl Iterator<Item = Point> {

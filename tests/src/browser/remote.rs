@@ -61,8 +61,13 @@ pub trait Remote {
         serde_json::from_value(center).expect("a point is two numbers")
     }
 
+    /// Clicks an element once it stands still: the column of a unit scrolls smoothly.
     fn click(&mut self, selector: &str) {
-        let center = self.center_of(selector);
+        let mut earlier = None;
+        let center = poll(selector, || {
+            let center = self.center_of(selector);
+            earlier.replace(center).filter(|&earlier| earlier == center)
+        });
         self.drag(&[center]);
     }
 
