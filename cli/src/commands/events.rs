@@ -16,9 +16,9 @@ use crate::analysis_runner::played;
 
 const EXAMPLES: &str = "\
 Examples:
-  hashslot events a-master-dies                     what happened in a lesson
-  hashslot events a-master-dies --from 5s --to 12s --as mermaid > failover.mmd
-  hashslot events a-master-dies --as shiviz > log.txt
+  hashslot events planned-failover                  what happened in a lesson
+  hashslot events planned-failover --from 4s --to 6s --as mermaid > failover.mmd
+  hashslot events planned-failover --as shiviz > log.txt
                                                     for https://bestchai.bitbucket.io/shiviz/
   hashslot events my-lesson.md --json --all         every message, one JSON object per line
 

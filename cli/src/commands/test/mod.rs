@@ -44,13 +44,14 @@ Examples:
   hashslot test my-lesson.md --strict      compare $ why, $ events and $ facts exactly, too
   hashslot test my-lesson.md --seeds 30    with 30 other seeds, too: is it true by chance?
   hashslot test my-lesson.md --seed 12     with this seed instead of its own
-  hashslot test a-master-dies --profile valkey-9
+  hashslot test planned-failover --profile valkey-9
                                            with the rules of another server: what differs?
   hashslot test my-lesson.md --search      look for cheaper solutions of its goals: takes minutes
   hashslot test --json                     for programs, one JSON object per line
-  hashslot test a-master-dies --on processes
+  hashslot test planned-failover --on processes
                                            on real nodes: needs redis-server 7.0
-  hashslot test a-master-dies --on docker  in containers of a Docker engine
+  hashslot test planned-failover --on docker
+                                           in containers of a Docker engine
 
 --update prints what it changes. Lines that still match stay as they are, wildcards too. New lines
 get wildcards for node ids and random numbers, and long output is cut. It needs --accept to change
