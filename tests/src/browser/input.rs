@@ -4,6 +4,7 @@
 //! device: touch events, then pointer events, then the click, each only if the target is not
 //! covered.
 
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use serde_json::{Value, json};
@@ -12,6 +13,8 @@ use super::page::{Page, Screen};
 
 /// Longer than the time over which Chromium estimates the velocity of a finger.
 const REST: Duration = Duration::from_millis(200);
+/// Longer than the time within which Chromium takes a second tap as a double tap.
+const TAP_GAP: Duration = Duration::from_secs(1);
 
 /// The input device with which a test operates the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,8 +62,9 @@ impl Page {
         while met == json!("contextmenu") {
             let point = self.tap_target(selector).await;
             self.evaluate(RECORD_TAP).await;
-            self.touch("touchStart", Some(point)).await;
-            self.touch("touchEnd", None).await;
+            let time = time_of_next_tap();
+            self.touch_at("touchStart", Some(point), time).await;
+            self.touch_at("touchEnd", None, time).await;
             met = self.evaluate("return window.tapped;").await;
         }
     }
@@ -74,10 +78,7 @@ impl Page {
             self.settle().await;
         }
         // The finger rests before it lifts. Chromium takes a tap after a fling only as its end.
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is set");
-        let lifted = (now + REST).as_secs_f64();
-        let end = json!({ "type": "touchEnd", "touchPoints": [], "timestamp": lifted });
-        self.cdp("Input.dispatchTouchEvent", end).await;
+        self.touch_at("touchEnd", None, SystemTime::now() + REST).await;
     }
 
     /// Drags with the left mouse button from one position to another.
@@ -120,7 +121,8 @@ impl Page {
     /// `TARGET_MIN` or covered by another element.
     async fn tap_target(&self, selector: &str) -> Point {
         self.find(selector).await;
-        let script = format!("const selector = {};{HIT_TEST}", json!(selector));
+        let script =
+            format!("const wanted = document.querySelector({});{HIT_TEST}", json!(selector));
         let reached = self.wait_for_value(&script).await;
         if let Some(problem) = reached["trouble"].as_str() {
             panic!("{selector} cannot be tapped: {problem}");
@@ -135,8 +137,13 @@ impl Page {
     }
 
     async fn touch(&self, kind: &str, point: Option<Point>) {
+        self.touch_at(kind, point, SystemTime::now()).await;
+    }
+
+    async fn touch_at(&self, kind: &str, point: Option<Point>, time: SystemTime) {
+        let timestamp = time.duration_since(UNIX_EPOCH).expect("the clock is set").as_secs_f64();
         let points: Vec<Value> = point.iter().map(|(x, y)| json!({ "x": x, "y": y })).collect();
-        let params = json!({ "type": kind, "touchPoints": points });
+        let params = json!({ "type": kind, "touchPoints": points, "timestamp": timestamp });
         self.cdp("Input.dispatchTouchEvent", params).await;
     }
 
@@ -146,6 +153,13 @@ impl Page {
         });
         self.cdp("Input.dispatchMouseEvent", params).await;
     }
+}
+
+/// A timestamp that is at least [`TAP_GAP`] after that of the last tap. A test taps faster than a
+/// person, and a control with `data-once` ignores a double tap.
+fn time_of_next_tap() -> SystemTime {
+    static TAPS: AtomicU32 = AtomicU32::new(0);
+    SystemTime::now() + TAP_GAP * TAPS.fetch_add(1, Ordering::Relaxed)
 }
 
 /// JavaScript that keeps a touch alive if a busy machine turns its start into a long press.
@@ -162,26 +176,19 @@ const RECORD_TAP: &str = "
         for (const kind of ['click', 'contextmenu']) addEventListener(kind, () => hear(kind), once);
     });";
 
-/// JavaScript that hit-tests the center of what `selector` matches. It waits for the layout, which
-/// follows a scroll or a new card by a frame. A label counts as part of its field, since tapping
-/// either has the same effect.
+/// JavaScript that hit-tests the center of `wanted`. A label counts as part of its field, since
+/// tapping either has the same effect.
 const HIT_TEST: &str = "
-    const show = () => {
-        const wanted = document.querySelector(selector);
-        wanted?.scrollIntoView({ block: 'center', inline: 'nearest', behavior: 'instant' });
-        return wanted?.closest('label') ?? wanted;
-    };
-    show();
-    return pageClock.settleLayout().then(show).then((whole) => {
-        if (!whole) return null;
-        const box = whole.getBoundingClientRect();
-        const [x, y] = [box.left + box.width / 2, box.top + box.height / 2];
-        const met = document.elementFromPoint(x, y);
-        const isIt = met && (whole.contains(met) || met.contains(whole) && met.closest('label'));
-        if (isIt) return { x, y, width: box.width, height: box.height };
-        const who = met ? `${met.tagName} ${met.id} ${met.getAttribute('class')}` : 'nothing';
-        return { trouble: `at ${x}, ${y} there is ${who}` };
-    });";
+    if (!wanted) return null;
+    wanted.scrollIntoView({ block: 'center', inline: 'nearest', behavior: 'instant' });
+    const whole = wanted.closest('label') ?? wanted;
+    const box = whole.getBoundingClientRect();
+    const [x, y] = [box.left + box.width / 2, box.top + box.height / 2];
+    const met = document.elementFromPoint(x, y);
+    const isIt = met && (whole.contains(met) || met.contains(whole) && met.closest('label'));
+    if (isIt) return { x, y, width: box.width, height: box.height };
+    const who = met ? `${met.tagName} ${met.id} ${met.getAttribute('class')}` : 'nothing';
+    return { trouble: `at ${x}, ${y} there is ${who}` };";
 
 /// The intermediate positions on a straight line.
 fn interpolate(from: Point, to: Point) -> impl Iterator<Item = Point> {
