@@ -78,7 +78,9 @@ impl Layer {
 
 /// A set of layers.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Layers(u16);
+pub struct Layers(u32);
+
+const _: () = assert!(Layer::ALL.len() <= u32::BITS as usize, "each layer needs a bit");
 
 impl Layers {
     /// Whether the set contains `layer`.

@@ -76,7 +76,9 @@ impl Design {
 
 /// The designs that are in force. The empty set is Redis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Designs(u16);
+pub struct Designs(u32);
+
+const _: () = assert!(Design::ALL.len() <= u32::BITS as usize, "each design needs a bit");
 
 impl Designs {
     /// No rule is replaced.
@@ -86,7 +88,7 @@ impl Designs {
 
     /// Whether `design` is in force.
     pub const fn has(self, design: Design) -> bool {
-        self.0 & (1 << design as u16) != 0
+        self.0 & (1 << design as u32) != 0
     }
 
     /// Whether no rule is replaced.
@@ -102,7 +104,7 @@ impl Designs {
     /// This set with `design` added, or removed if it was there.
     #[must_use]
     pub const fn toggled(self, design: Design) -> Designs {
-        Designs(self.0 ^ (1 << design as u16))
+        Designs(self.0 ^ (1 << design as u32))
     }
 
     /// The designs, in the order of [`Design::ALL`].
@@ -113,7 +115,7 @@ impl Designs {
 
 impl FromIterator<Design> for Designs {
     fn from_iter<I: IntoIterator<Item = Design>>(designs: I) -> Designs {
-        Designs(designs.into_iter().fold(0, |bits, design| bits | (1 << design as u16)))
+        Designs(designs.into_iter().fold(0, |bits, design| bits | (1 << design as u32)))
     }
 }
 
