@@ -31,6 +31,7 @@ use hashslot_sim::client::Endpoint;
 use hashslot_sim::event::{Event, EventKind, Lifecycle};
 use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
+use time::{Duration, UtcDateTime};
 
 use super::facts::lines_of;
 
@@ -189,45 +190,26 @@ impl Writer<'_> {
     }
 }
 
-const MONTHS: [&str; 12] =
-    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+/// The date and time of a Unix time in milliseconds. It saturates at the end of the year 9999.
+pub fn utc_time(millis: u64) -> UtcDateTime {
+    let since_epoch = Duration::milliseconds(millis.try_into().unwrap_or(i64::MAX));
+    UtcDateTime::UNIX_EPOCH.saturating_add(since_epoch)
+}
 
 /// Formats a Unix time in milliseconds as `Thu Nov 26 20:50:18 2026`.
 pub(super) fn calendar_text(millis: u64) -> String {
-    const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
-    let (days, seconds) = (millis / 86_400_000, millis / 1_000 % 86_400);
-    let (year, month, day) = civil(days);
-    let (weekday, month) = (DAYS[(days % 7) as usize], MONTHS[month as usize - 1]);
-    let time = format!("{:02}:{:02}:{:02}", seconds / 3_600, seconds / 60 % 60, seconds % 60);
-    format!("{weekday} {month} {day:2} {time} {year}")
+    let time = utc_time(millis);
+    let (year, month, day) = time.to_calendar_date();
+    let (hour, minute, second) = time.as_hms();
+    format!("{:.3} {month:.3} {day:2} {hour:02}:{minute:02}:{second:02} {year}", time.weekday())
 }
 
 /// Formats a Unix time in milliseconds as `26 Nov 2026 20:50:18.188`.
 fn date_text(millis: u64) -> String {
-    let (days, of_day) = (millis / 86_400_000, millis % 86_400_000);
-    let (year, month, day) = civil(days);
-    let (seconds, millis) = (of_day / 1_000, of_day % 1_000);
-    let month = MONTHS[month as usize - 1];
-    format!(
-        "{day:02} {month} {year} {:02}:{:02}:{:02}.{millis:03}",
-        seconds / 3_600,
-        seconds / 60 % 60,
-        seconds % 60
-    )
-}
-
-/// Converts days since the Unix epoch to `(year, month, day)`, using years that begin in March.
-fn civil(days: u64) -> (u64, u64, u64) {
-    const DAYS_TO_EPOCH: u64 = 719_468;
-    const DAYS_OF_ERA: u64 = 146_097;
-    let days = days + DAYS_TO_EPOCH;
-    let (era, of_era) = (days / DAYS_OF_ERA, days % DAYS_OF_ERA);
-    let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year + year / 4 - year / 100);
-    let shifted = (5 * of_year + 2) / 153;
-    let day = of_year - (153 * shifted + 2) / 5 + 1;
-    let month = if shifted < 10 { shifted + 3 } else { shifted - 9 };
-    (year + era * 400 + u64::from(month <= 2), month, day)
+    let time = utc_time(millis);
+    let (year, month, day) = time.to_calendar_date();
+    let (hour, minute, second, millis) = time.as_hms_milli();
+    format!("{day:02} {month:.3} {year} {hour:02}:{minute:02}:{second:02}.{millis:03}")
 }
 
 #[cfg(test)]
@@ -245,5 +227,7 @@ mod tests {
         ] {
             assert_eq!(date_text(seconds * 1_000), text);
         }
+        assert_eq!(calendar_text(1_767_225_600_000), "Thu Jan  1 00:00:00 2026");
+        assert_eq!(date_text(u64::MAX), "31 Dec 9999 23:59:59.999");
     }
 }

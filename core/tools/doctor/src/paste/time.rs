@@ -3,6 +3,8 @@
 //! Each parser returns the milliseconds since 1970 and the rest of the text. Time zones are
 //! ignored, and a date without a year is in 1970.
 
+use time::{Date, Month};
+
 use super::first_word;
 
 const MONTHS: [&str; 12] =
@@ -72,8 +74,10 @@ fn midnight_ms(year: u64, month: u64, day: u64) -> Option<u64> {
     if year < 1970 || !(1..=12).contains(&month) || !(1..=31).contains(&day) {
         return None;
     }
-    // With years that start in March, the leap day comes last.
-    let (year, month) = if month > 2 { (year, month - 3) } else { (year - 1, month + 9) };
-    let days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - 1;
-    Some((days - 719_468) * 86_400_000)
+
+    // A date without a year can be 29 February, which 1970 lacks. So the days may overflow.
+    let month = Month::try_from(month as u8).ok()?;
+    let first = Date::from_calendar_date(year as i32, month, 1).ok()?;
+    let seconds = first.midnight().as_utc().unix_timestamp() as u64;
+    Some((seconds + (day - 1) * 86_400) * 1_000)
 }

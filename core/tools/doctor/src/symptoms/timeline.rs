@@ -2,6 +2,7 @@
 
 use hashslot_diagnosis::sorting::Arrange;
 use hashslot_message::{Message, plural};
+use hashslot_view::utc_time;
 
 use super::evidence::{Event, Evidence, History, Kind, Line};
 use super::noun::Noun;
@@ -36,7 +37,7 @@ struct Folded<'a> {
 pub fn timeline(evidence: &Evidence) -> Vec<TimelineEntry<Text>> {
     let histories = &evidence.logs;
     let times = histories.iter().filter_map(start_ms);
-    let year = times.max().map_or(NO_YEAR, |ms| date(ms / DAY_MS).0);
+    let year = times.max().map_or(NO_YEAR, |ms| date(ms).0);
     let mut all: Vec<Folded> = histories.iter().flat_map(|log| folded(log, year)).collect();
     all.arrange_by(|entry| entry.first_ms);
     let omitted = all.len().saturating_sub(FIRST_MAX + LAST_MAX);
@@ -88,7 +89,7 @@ fn start_ms(history: &History) -> Option<u64> {
 /// The sort key for the timestamp `ms`, assuming `year` if it has none. Never less than `previous`.
 fn position(ms: u64, year: u64, previous: u64) -> u64 {
     const YEAR_MS: u64 = 12 * 31 * DAY_MS;
-    let (own, month, day) = date(ms / DAY_MS);
+    let (own, month, day) = date(ms);
     let in_year = ((month - 1) * 31 + day - 1) * DAY_MS + ms % DAY_MS;
     let at = |year: u64| year.saturating_mul(YEAR_MS).saturating_add(in_year);
     let is_next_year = at(year).saturating_add(YEAR_MS / 2) < previous;
@@ -120,20 +121,14 @@ impl Folded<'_> {
 }
 
 fn time_text(ms: u64) -> String {
-    let (year, month, day) = date(ms / DAY_MS);
-    let (hour, minute, second) = (ms / 3_600_000 % 24, ms / 60_000 % 60, ms / 1_000 % 60);
-    let time = format!("{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{:03}", ms % 1_000);
+    let (year, month, day) = date(ms);
+    let (hour, minute, second, milli) = utc_time(ms).as_hms_milli();
+    let time = format!("{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}.{milli:03}");
     if year == NO_YEAR { time } else { format!("{year}-{time}") }
 }
 
-/// The Gregorian year, month and day that is `days` after 1970-01-01.
-fn date(days: u64) -> (u64, u64, u64) {
-    // Years start in March here, so that a leap day is the last of its year.
-    let since_year_0 = days + 719_468;
-    let (era, of_era) = (since_year_0 / 146_097, since_year_0 % 146_097);
-    let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
-    let of_year = of_era - (365 * year + year / 4 - year / 100);
-    let month = (5 * of_year + 2) / 153;
-    let day = of_year - (153 * month + 2) / 5 + 1;
-    (era * 400 + year + u64::from(month >= 10), (month + 2) % 12 + 1, day)
+/// The year, month and day of a Unix time in milliseconds.
+fn date(ms: u64) -> (u64, u64, u64) {
+    let (year, month, day) = utc_time(ms).to_calendar_date();
+    (year as u64, month as u64, day.into())
 }
