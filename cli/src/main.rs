@@ -20,6 +20,7 @@ mod release;
 mod remote;
 #[cfg(adapter)]
 mod replay_source;
+mod spreadsheet;
 mod typed;
 
 use std::io::Write;

@@ -19,7 +19,7 @@ use hashslot::terminal::{Terminal, sanitize};
 use hashslot_core::analysis::link_to;
 use hashslot_core::lesson::{Lesson, render_all};
 
-use crate::commands::results::cell;
+use crate::spreadsheet::{BOM, row_of, write_rows};
 
 const EXAMPLES: &str = "\
 Examples:
@@ -79,15 +79,14 @@ pub fn run(args: &VariantArgs) -> Result<(), Failure> {
             let address = page_of(address)?;
             let has_more =
                 students.iter().any(|student| !student.id.is_empty() || !student.email.is_empty());
-            write!(out, "\u{feff}student,link{}\r\n", if has_more { ",id,email" } else { "" })?;
+            let width = if has_more { 4 } else { 2 };
+            let mut table = vec![row_of(&["student", "link", "id", "email"][..width])];
             for student in &students {
-                let link = link(&lesson.file, text_for(student))?;
-                write!(out, "{},{address}#{link}", cell(&student.name))?;
-                if has_more {
-                    write!(out, ",{},{}", cell(&student.id), cell(&student.email))?;
-                }
-                write!(out, "\r\n")?;
+                let link = format!("{address}#{}", link(&lesson.file, text_for(student))?);
+                table.push(row_of(&[&*student.name, &link, &student.id, &student.email][..width]));
             }
+            write!(out, "{BOM}")?;
+            write_rows(&mut out, &table)?;
         }
         (.., [student]) => write!(out, "{}", text_for(student))?,
         _ => {

@@ -7,8 +7,9 @@ use hashslot::class_list::{ClassList, Person, is_same_name};
 
 use super::account::Account;
 use super::matching::{self, Match, Unmatched};
-use super::table::{Row, cell};
+use super::table::Row;
 use super::work::Work;
+use crate::spreadsheet::{BOM, row_of, write_rows};
 
 const REPEATED: &str = "this name has several results in one lesson: the best counts";
 
@@ -87,21 +88,26 @@ impl<'a> Gradebook<'a> {
         })
     }
 
-    /// Writes the CSV, with a byte order mark for spreadsheets.
+    /// Writes the CSV.
     pub fn write(&self, out: &mut impl Write) -> io::Result<()> {
-        let titles: String = self.lessons.iter().map(|(title, _)| cell(title) + ",").collect();
-        write!(out, "\u{feff}name,id,email,{titles}total,possible,remark\r\n")?;
+        let titles = Vec::from_iter(self.lessons.iter().map(|(title, _)| title.as_ref()));
+        let header = [&["name", "id", "email"], &titles[..], &["total", "possible", "remark"]];
+
+        let mut table = vec![row_of(&header.concat())];
         for student in &self.students {
             let Person { name, id, email } = &student.person;
-            write!(out, "{},{},{},", cell(name), cell(id), cell(email))?;
-            for (title, _) in &self.lessons {
+            let mut cells = row_of(&[name, id, email]);
+            for title in &titles {
                 let points = student.score(title).map(|score| score.points.to_string());
-                write!(out, "{},", points.unwrap_or_default())?;
+                cells.push(points.unwrap_or_default());
             }
             let Score { points, possible } = self.total(student);
-            write!(out, "{points},{possible},{}\r\n", cell(&student.remark()))?;
+            cells.extend([points.to_string(), possible.to_string(), student.remark()]);
+            table.push(cells);
         }
-        Ok(())
+
+        write!(out, "{BOM}")?;
+        write_rows(out, &table)
     }
 }
 

@@ -30,8 +30,6 @@ use copies::Copies;
 use gradebook::Gradebook;
 use import::Import;
 
-pub use table::cell;
-
 const EXAMPLES: &str = "\
 Examples:
   hashslot results monday               a live class, or all files in a folder and in its folders

@@ -13,6 +13,7 @@ use super::columns::Column;
 use super::summary;
 use super::task::Task;
 use super::work::Work;
+use crate::spreadsheet::{BOM, row_of, write_rows};
 
 /// The result of one student in one lesson.
 pub struct Row {
@@ -119,43 +120,32 @@ fn write_remarks(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
     Ok(())
 }
 
-/// Writes the results as CSV, with a byte order mark, without which some spreadsheets misread
-/// names.
 pub fn write_csv(rows: &[Row], columns: &[Column], out: &mut impl Write) -> io::Result<()> {
-    write!(out, "\u{feff}student,lesson,questions,answered,right,goals,reached,stars,finished,")?;
-    write!(out, "remark")?;
-    columns.iter().try_for_each(|column| write!(out, ",{}", cell(&column.heading)))?;
-    write!(out, "\r\n")?;
+    let mut header = row_of(&["student", "lesson", "questions", "answered", "right", "goals"]);
+    header.extend(row_of(&["reached", "stars", "finished", "remark"]));
+    header.extend(columns.iter().map(|column| column.heading.clone()));
+
+    let mut table = vec![header];
     for row in rows {
-        write!(out, "{},", cell(&row.student))?;
+        let mut cells = vec![row.student.clone()];
         match &row.work {
             Ok(work) => {
                 let Totals { questions, answered, right, goals, reached, stars } = Totals::of(work);
+                cells.push(work.lesson.clone());
+                cells.extend([questions, answered, right, goals, reached].map(|it| it.to_string()));
                 let finished = if work.is_finished { "yes" } else { "no" };
                 let remark = work.remark.as_deref().unwrap_or_default();
-                write!(out, "{},{questions},{answered},{right},", cell(&work.lesson))?;
-                write!(out, "{goals},{reached},{stars},{finished},{}", cell(remark))?;
+                cells.extend(row_of(&[&stars.to_string(), finished, remark]));
             }
-            Err(why) => write!(out, ",,,,,,,,{}", cell(why))?,
+            Err(why) => cells.extend(row_of(&["", "", "", "", "", "", "", "", why])),
         }
-        for column in columns {
-            let text = row.work.as_ref().map(|work| column.cell(work)).unwrap_or_default();
-            write!(out, ",{}", cell(&text))?;
-        }
-        write!(out, "\r\n")?;
+        let cell = |column: &Column| row.work.as_ref().map(|work| column.cell(work));
+        cells.extend(columns.iter().map(|column| cell(column).unwrap_or_default()));
+        table.push(cells);
     }
-    Ok(())
-}
 
-/// Escapes a CSV cell. Text that starts like a formula is prefixed with an apostrophe.
-pub fn cell(text: &str) -> String {
-    let text = sanitize(text);
-    let is_formula = text.trim_start().starts_with(['=', '+', '-', '@', '\t']);
-    let lead = if is_formula { "'" } else { "" };
-    match text.contains([',', '"', ';']) || is_formula {
-        true => format!("\"{lead}{}\"", text.replace('"', "\"\"")),
-        false => text,
-    }
+    write!(out, "{BOM}")?;
+    write_rows(out, &table)
 }
 
 pub fn write_json(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
@@ -167,19 +157,4 @@ pub fn write_json(rows: &[Row], out: &mut impl Write) -> io::Result<()> {
         writeln!(out, "{line}")?;
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn names_stay_text_in_a_spreadsheet() {
-        assert_eq!(cell("Ann Lee"), "Ann Lee");
-        assert_eq!(cell("Lee, \"Ann\""), "\"Lee, \"\"Ann\"\"\"");
-        for formula in ["=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1"] {
-            assert!(cell(formula).starts_with("\"'"), "{formula}");
-        }
-        assert_eq!(cell("a\nb"), "a\u{fffd}b");
-    }
 }

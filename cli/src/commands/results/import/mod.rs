@@ -14,8 +14,8 @@ use hashslot::failure::Failure;
 use hashslot::terminal::sanitize;
 
 use super::gradebook::{Gradebook, Score, Student};
-use super::table::cell;
 use crate::errln;
+use crate::spreadsheet::write_rows;
 
 /// Moodle's cell without a value.
 const NO_VALUE: &str = "-";
@@ -40,11 +40,7 @@ impl Import {
     }
 
     pub fn write(&self, out: &mut impl Write) -> io::Result<()> {
-        let escaped = |text: &String| if text == NO_VALUE { text.clone() } else { cell(text) };
-        for row in self.head.iter().chain(self.rows.values()) {
-            write!(out, "{}\r\n", Vec::from_iter(row.iter().map(escaped)).join(","))?;
-        }
-        Ok(())
+        write_rows(out, &Vec::from_iter(self.head.iter().chain(self.rows.values()).cloned()))
     }
 
     /// Prints the remarks, and the work that the file lacks. Returns whether it has all work.
