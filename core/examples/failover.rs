@@ -1,7 +1,6 @@
 //! Kills a master, and prints how the cluster replaces it.
 
-use hashslot_core::view::{Names, sentence_of};
-use hashslot_core::{Error, EventKind, Fact, Session, Setup};
+use hashslot_core::{Error, EventKind, Fact, Names, Session, Setup, sentence_of};
 
 fn main() -> Result<(), Error> {
     let setup = Setup::default().with_setting("cluster-node-timeout", "2000")?;

@@ -1,6 +1,5 @@
 //! Lessons: the Markdown format, its parser and its runner.
 
-#[doc(inline)]
 pub use hashslot_lesson::format::{
     AssertionFlaw, Block, BlockTarget, Budget, Causes, Choice, Colour, Comparison, ConditionKind,
     Control, Diagnostic, ErrorCodes, Exchange, ExpectedLine, Finding, Flaw, FrontMatter, Gesture,
@@ -10,10 +9,8 @@ pub use hashslot_lesson::format::{
     Stage, Staging, StepUse, Task, TaskCondition, TaskFlaw, Tool, Unit, Version, escape, is_answer,
     kind_of_picture, matches, render_all, update, with_links, with_pictures,
 };
-#[doc(inline)]
 pub use hashslot_lesson::{
     CounterRun, Mode, Observation, Runner, RunnerRequest, Target, Unexpected,
 };
 
-#[doc(hidden)]
 pub use crate::compat::lesson::*;

@@ -1,8 +1,6 @@
 //! Views: plain data computed from a world and its trace, for front ends.
 
-#[doc(inline)]
 pub use hashslot_message::{Sentence, format_bytes, format_ms};
-#[doc(inline)]
 pub use hashslot_view::{
     Because, BeliefOf, Beliefs, Direction, EventDescription, EventKinds, EventList, Fault, Filter,
     Flight, Hashing, KEYS_MAX, KeyCopies, KeyInfo, Milestone, Milestones, Names, NodeOnStage,
@@ -13,13 +11,9 @@ pub use hashslot_view::{
     stage_seen_by, why, why_belief, why_node, writes,
 };
 
-#[doc(hidden)]
 pub use crate::compat::view::*;
 
 pub mod scene {
-    //! The scene: the contents of the stage's layers at one instant.
-
-    #[doc(inline)]
     pub use hashslot_view::scene::{
         Access, AtomicMove, Candidacy, Channels, ClientCard, ClientRole, ConsumerGroup,
         DETAILED_NODES_MAX, Disk, File, HashRing, HeldLock, KeyChip, KeyFocus, KeyPlacement,
@@ -30,10 +24,6 @@ pub mod scene {
 }
 
 pub mod typing {
-    //! Completion and hints for a line that is being typed.
-
-    #[doc(hidden)]
     pub use hashslot_view::typing::with_prefix as beginning;
-    #[doc(inline)]
     pub use hashslot_view::typing::*;
 }

@@ -6,9 +6,9 @@ use std::fs;
 use hashslot_core::lab::class::{Message, Place, Request, Vote};
 use hashslot_core::lab::{RequestKind, own_key};
 use hashslot_core::lesson::{Block, Lesson, RunnerRequest};
-use hashslot_lab::level::LevelRequest;
 use hashslot_lab::presentation::{Asking, Content, Opening, PresentRequest};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lab::task::LevelRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_tests::class::{ClassServer, EVERY_BLOCK, SOLUTION};
 use serde_json::Value;
 

@@ -13,6 +13,7 @@ mod docs;
 mod experiment;
 mod exploration;
 mod failover_timing;
+mod front_door;
 mod incidents;
 mod lab;
 mod lesson;

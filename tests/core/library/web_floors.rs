@@ -156,3 +156,44 @@ fn each_screen_has_a_style_sheet_of_its_name() {
         assert!(hashslot_core_tests::root().join(&sheet).is_file(), "{sheet} is missing");
     }
 }
+
+/// The signs of a step in code: its types, the request that carries it as text, and its prompts.
+const SIGNS_OF_STEPS: [&str; 8] = [
+    "Step::",
+    "Line::",
+    "RequestKind::Do",
+    "RequestKind::Steps",
+    "::Act(",
+    "run_line",
+    "\"$ ",
+    "}> ",
+];
+
+#[test]
+fn no_menu_or_gesture_builds_a_step() {
+    let senders_of_moves = [
+        "widgets::stage",
+        "screens::unit",
+        "screens::incident::known_nodes",
+        "screens::sandbox::form",
+        "screens::sandbox::questions",
+        "screens::sandbox::queue",
+        "lab::moves",
+    ];
+    let modules = modules();
+    for sender in senders_of_moves {
+        let inside = modules.iter().filter(|module| module.path.join("::").starts_with(sender));
+        let inside = Vec::from_iter(inside);
+        assert!(!inside.is_empty(), "{sender} is gone");
+
+        for Module { path, code } in inside {
+            // An attribute of a tag can end like a prompt.
+            let is_command = |(at, sign): (usize, &str)| {
+                sign != "}> " || code[at + sign.len()..].starts_with(char::is_uppercase)
+            };
+            let found =
+                SIGNS_OF_STEPS.iter().find(|sign| code.match_indices(*sign).any(is_command));
+            assert_eq!(found, None, "{path:?}: let `hashslot_lab::menu` build the move");
+        }
+    }
+}

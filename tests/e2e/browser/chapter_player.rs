@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hashslot_core::lab::{self, BuiltinLesson};
 use hashslot_core::lesson::{Lesson, Observation, RunnerRequest};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_tests::browser::{InputDevice, key};
 
 use super::level_player::{AT_REST, Gesture, Player, gesture_of, press};

@@ -3,7 +3,7 @@
 use hashslot_core::lab::{self, BUILTIN_LEVELS};
 use hashslot_core::lesson::{Lesson, Observation, RunnerRequest, Task};
 use hashslot_lesson::format::{Move, Object, Play};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_tests::browser::{Browser, InputDevice, Page, Theme, key};
 
 use Gesture::*;
@@ -31,7 +31,7 @@ const PICTURE: &str = r"const all = (selector) => [...document.querySelectorAll(
         const hit = document.elementFromPoint(left + width / 2, top + height / 2);
         return isCut || !control.contains(hit);
     };
-    const next = all(`.level :is(#primary, #begin, #open-shop, #finish, .guess, .open .what),
+    const next = all(`.level :is(#primary, #begin, #open-shop, #finish, .guess, .open .task p),
         #terminal-line`);
     const hidden = next.filter(isHidden).map((control) => control.outerHTML);
     return { cluster, places: cards.map(corner).sort(), hidden };";
@@ -96,7 +96,7 @@ pub fn gesture_of(what: &Move, task: &Task, twin: &lab::Player) -> Gesture {
         _ => None,
     };
     match what {
-        Move::Typed(_) => panic!("only a workshop has such moves"),
+        Move::Typed(_) | Move::Lines(_) => panic!("no solution of a level has such a move"),
         Move::Choose { name, option } => Press(format!("input[name={name}][value='{option}']")),
         Move::Press { text, .. } if !text.is_empty() => Type(text.clone()),
         Move::Press { label, .. } => {
@@ -104,7 +104,7 @@ pub fn gesture_of(what: &Move, task: &Task, twin: &lab::Player) -> Gesture {
             Press(format!(".level .choices button:nth-last-child({})", after.unwrap() + 1))
         }
         Move::Gesture(play) => {
-            let is_it = |offer: &hashslot_lesson::level::Offer| match slots(what) {
+            let is_it = |offer: &hashslot_lesson::task::Offer| match slots(what) {
                 Some(pair) => slots(&offer.what) == Some(pair),
                 None => Some(&offer.steps) == steps.as_ref(),
             };

@@ -34,6 +34,7 @@ mod levels;
 mod live_figures;
 mod loading;
 mod machines;
+mod moves;
 mod newcomer;
 mod pictures;
 mod places;

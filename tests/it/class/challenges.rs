@@ -5,7 +5,7 @@ use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{RequestKind, own_key};
 use hashslot_core::lesson::Lesson;
 use hashslot_lab::class::{solved_blocks, stars_marker};
-use hashslot_lesson::level::ChallengeRequest::{self, Finish, Restart, Skip};
+use hashslot_lesson::task::ChallengeRequest::{self, Finish, Restart, Skip};
 use hashslot_tests::class::ClassServer;
 use serde_json::Value;
 

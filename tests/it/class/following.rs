@@ -61,7 +61,7 @@ fn results_read_the_folder_with_names_as_text_and_no_answer_that_nobody_gave() {
     let table = String::from_utf8(output.stdout).unwrap();
     let rows: Vec<&str> = table.lines().skip(1).collect();
     let expected = [
-        "\"'=1+1\",Where is my key?,2,2,2,",
+        "'=1+1,Where is my key?,2,2,2,",
         "\"../Bob, \"\"B\"\"\",Where is my key?,2,1,0,",
         "Zo\u{eb} <b>,Where is my key?,2,0,0,",
     ];

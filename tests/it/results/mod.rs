@@ -170,7 +170,7 @@ fn a_file_that_was_changed_is_found() {
     let output = results(&["=ann.lab", "bob.lab", "--csv"], &folder);
     assert_eq!(output.status.code(), Some(1));
     let table = text(&output.stdout);
-    assert!(table.contains("\n\"'=ann\",Hash slots,"), "a name is no formula: {table}");
+    assert!(table.contains("\n'=ann,Hash slots,"), "a name is no formula: {table}");
     assert!(table.contains("\nbob,,,,,,,,,ask the student to save the file again: "), "{table}");
     let nothing = results(&["none"], &folder);
     assert_eq!(nothing.status.code(), Some(2), "{}", text(&nothing.stdout));

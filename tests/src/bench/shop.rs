@@ -5,7 +5,7 @@
 
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{BUILTIN_LEVELS, Player, RequestKind};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 use super::{Goal, Measurement};
 use crate::browser::{Browser, CliServer, Screen, Theme, Twin};

@@ -52,7 +52,7 @@ pub struct Layout<'a> {
 fn classes_of(model: &Model) -> Classes {
     let of_activity = match model.activity() {
         Activity::Lesson => None,
-        Activity::Level(_) => Some("in-level"),
+        Activity::Task(_) => Some("in-level"),
         Activity::Incident(incident) => incident.is_open().then_some("investigating"),
         Activity::Sandbox(_) => Some("in-sandbox"),
     };
@@ -137,7 +137,7 @@ impl Layout<'_> {
                     is_busy={model.is_busy} forming={model.forming.clone()} motion={model.motion}
                     covered={question_caption(model)} shows_steps={model.shows_steps()}
                     has_transport={model.has_transport() && !model.is_investigating()}
-                    is_skip_primary={is_watched && !model.is_level()} />
+                    is_skip_primary={is_watched && !model.shows_task()} />
                 if model.shows_steps() && model.turn().is_none() {
                     <Timeline shown={model.shown.clone()} motion={model.motion}
                         far_end={model.connection} />
@@ -223,7 +223,7 @@ impl Layout<'_> {
         let framing = open.and_then(|(lesson, block)| lesson.framing_at(block).cloned());
         let debrief = match model.activity() {
             Activity::Incident(incident) => incident.debrief.as_ref(),
-            Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => None,
+            Activity::Lesson | Activity::Task(_) | Activity::Sandbox(_) => None,
         };
         let props = stage::Props {
             shown: model.shown.clone(),

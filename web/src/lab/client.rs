@@ -55,12 +55,6 @@ pub struct Printed {
 }
 
 impl Printed {
-    /// Whether the line was refused, or its output ends with an error.
-    pub fn has_error(&self) -> bool {
-        let is_error = |line: &String| self.shown.output_format.is_error(line);
-        self.shown.refusal.is_some() || self.lines.last().is_some_and(is_error)
-    }
-
     /// Reads the response to a script line.
     pub fn of(response: &ResponseKind) -> Answer<Printed> {
         match response {
@@ -145,6 +139,10 @@ impl LabClient {
         self.act(ask);
     }
 
+    pub(super) fn is_playing(&self) -> bool {
+        self.state.borrow().is_playing
+    }
+
     pub fn set_playing(&self, is_playing: bool) {
         self.state.borrow_mut().is_playing = is_playing;
     }
@@ -167,30 +165,14 @@ impl LabClient {
         ask: RequestKind,
         on_answer: impl FnOnce(&ResponseKind) + 'static,
     ) {
-        if matches!(ask, RequestKind::Do { .. }) {
-            self.skip_playback();
+        if matches!(ask, RequestKind::Do { .. }) && self.is_playing() {
+            self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
         }
         let model = self.model.clone();
         self.transport.send(ask, move |answer| {
             on_answer(&answer);
             model.dispatch(Action::Acted(answer));
         });
-    }
-
-    /// Fetches the steps of a move, for the time at which they would run.
-    pub(super) fn fetch_steps(
-        &self,
-        ask: RequestKind,
-        on_answer: impl FnOnce(ResponseKind) + 'static,
-    ) {
-        self.skip_playback();
-        self.fetch(ask, on_answer);
-    }
-
-    fn skip_playback(&self) {
-        if self.state.borrow().is_playing {
-            self.fetch(RequestKind::Seek { elapsed: SimDuration::MAX }, drop);
-        }
     }
 
     /// Sends a request whose response goes only to `on_answer`, not to the model.

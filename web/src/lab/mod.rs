@@ -8,14 +8,11 @@
 pub mod busy;
 pub mod client;
 pub mod course;
-pub mod goal;
 pub mod history;
 pub mod model;
-pub mod moves;
+mod moves;
 pub mod navigation;
-pub mod nodes;
 pub mod pacing;
-pub mod perform;
 pub mod playback;
 pub mod polling;
 pub mod progress;

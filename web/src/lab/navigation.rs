@@ -13,7 +13,6 @@ use hashslot_lab::sandbox::Sandbox;
 
 use super::client::{LabClient, Navigation};
 use super::model::{Action, Arrival};
-use super::perform::open_first_sandbox;
 use super::progress::is_begun;
 use super::route::Route;
 use super::{RequestKind, ResponseKind, course, reading, revision};
@@ -35,7 +34,7 @@ pub fn open(route: &Route, client: &LabClient) {
         Route::Lesson(name) => open_named_lesson(name.clone(), client.clone()),
         Route::Sandbox => match storage::sandbox() {
             Some(link) => resume(link, Arrival::Resumed, open_request(route), client),
-            None => open_first_sandbox(open_request(route), client),
+            None => client.open_first_sandbox(open_request(route)),
         },
         Route::Home => {
             let last = storage::last_lesson().unwrap_or_else(|| course::first_level().to_owned());

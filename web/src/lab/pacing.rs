@@ -29,7 +29,7 @@ const TICK_MS: u32 = 100;
 pub fn use_playback(model: &UseReducerHandle<Model>, client: &LabClient) {
     let (pace, motion) = match model.activity() {
         Activity::Lesson | Activity::Incident(_) => (model.pace, model.motion),
-        Activity::Level(_) => (Pace::Story, model.motion),
+        Activity::Task(_) => (Pace::Story, model.motion),
         // The sandbox has its own clock.
         Activity::Sandbox(_) => (model.pace, Playback::Paused),
     };
@@ -76,7 +76,7 @@ fn has_shown_win(shown: &ViewState) -> bool {
 fn dwell_ms(shown: &ViewState) -> u32 {
     let position = shown.now.as_ref().map(|entry| entry.position);
     let kind = shown.scene.messages.last().map(|message| message.kind);
-    if let Activity::Level(level) = Activity::of(shown) {
+    if let Activity::Task(level) = Activity::of(shown) {
         if let Some(frame_ms) = level.frame_ms {
             return frame_ms;
         }

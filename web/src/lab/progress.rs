@@ -106,9 +106,9 @@ fn saved_times(model: &Model, shown: &ViewState) -> [u64; 2] {
 pub fn is_begun(lesson: Option<&Lesson>, shown: &ViewState) -> bool {
     match Activity::of(shown) {
         Activity::Incident(incident) => is_incident_begun(incident),
-        Activity::Level(level) if level.challenge.is_some() => true,
-        Activity::Level(level) if level.workshop.is_some() && level.actions > 0 => true,
-        Activity::Lesson | Activity::Level(_) | Activity::Sandbox(_) => {
+        Activity::Task(level) if level.challenge.is_some() => true,
+        Activity::Task(level) if level.workshop.is_some() && level.actions > 0 => true,
+        Activity::Lesson | Activity::Task(_) | Activity::Sandbox(_) => {
             lesson.is_some_and(|lesson| has_progress(lesson, &shown.lesson))
                 || shown.lanes.len() > 1
         }

@@ -3,6 +3,7 @@
 use hashslot_base::SimDuration;
 use hashslot_diagnosis::report::{Diagnosis, RunWithout};
 use hashslot_lab::authoring::AuthorRequest;
+use hashslot_lab::menu::OPEN_SHOP;
 
 use super::client::LabClient;
 use super::model::{Action, Explanation};
@@ -39,6 +40,20 @@ impl LabClient {
         self.look(RequestKind::Switch { branch });
         self.look(RequestKind::Seek { elapsed });
         self.look(RequestKind::Diagnose { node });
+    }
+
+    /// Explains a node at the end of the run. A workshop prints a reply at once, while the picture
+    /// is still on its way there.
+    pub fn diagnose_at_end(&self, node: u16) {
+        self.look(RequestKind::CatchUp);
+        self.look(RequestKind::Diagnose { node });
+    }
+
+    /// Opens the sandbox of a first visit, whose first step lets customers come.
+    pub(super) fn open_first_sandbox(&self, open: RequestKind) {
+        self.dispatch(Action::CloseLesson);
+        self.play(open);
+        self.play(RequestKind::Do { line: OPEN_SHOP.to_owned() });
     }
 
     /// Returns to the learner's run, sends `start`, and plays from there.

@@ -7,7 +7,7 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::sim::Setup;
 use hashslot_core::sim::step::Step;
 use hashslot_lesson::claims::TaskClaims;
-use hashslot_lesson::level::REST_MIN;
+use hashslot_lesson::task::REST_MIN;
 use hashslot_lesson::transcript::refusal_line;
 
 use super::findings::{Aspect, Findings};

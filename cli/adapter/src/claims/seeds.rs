@@ -11,7 +11,7 @@ use hashslot_core::sim::{Level, Session, Setup, Trace, World};
 use hashslot_core::store::Reply;
 use hashslot_lesson::claims::{Claim, SALES};
 use hashslot_lesson::judge::scripted::ScriptedRun;
-use hashslot_lesson::level::time_to_rest;
+use hashslot_lesson::task::time_to_rest;
 use hashslot_sim::session::Budget;
 
 use super::findings::{

@@ -5,7 +5,7 @@
 use hashslot::failure::Failure;
 use hashslot_lesson::Refusal;
 use hashslot_lesson::format::{Challenge, Move, Star, Task, WrittenMove};
-use hashslot_lesson::level::{ChallengeRequest, Score};
+use hashslot_lesson::task::{ChallengeRequest, Score};
 use hashslot_message::Message;
 
 use super::item::{Item, Prose, StarResult};
@@ -27,7 +27,7 @@ impl Play {
             self.draw_news()?;
             self.screen.show(&card)?;
             self.show_choices(challenge)?;
-            self.show_forms(task)?;
+            self.show_forms()?;
             self.screen.say(HELP)?;
             self.take_tries(task)?;
         } else {
@@ -59,7 +59,7 @@ impl Play {
     }
 
     fn take_tries(&mut self, task: &Task) -> Result<(), Failure> {
-        let mut hints = task.hints.iter();
+        let mut hints_shown = 0;
         loop {
             let is_asked = self.player.session().world().is_asked_by_redis_cli();
             match self.read_move("Your move:")? {
@@ -68,7 +68,7 @@ impl Play {
                 UserInput::Text(text) if text == "done" && !is_asked => {
                     self.submit(ChallengeRequest::Finish)?
                 }
-                UserInput::Text(text) => self.do_in_task(&text, &mut hints)?,
+                UserInput::Text(text) => self.do_in_exercise(&text, &mut hints_shown)?,
                 UserInput::Numbers(_) => self.screen.say(HELP)?,
             }
             if let Some(score) = self.player.challenge().and_then(|state| state.result) {

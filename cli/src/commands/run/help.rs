@@ -20,7 +20,7 @@ kill 7001           a fault; also restart, pause, cut and heal
 run 5s              lets time pass
 why 7000            explains a node's state
 events last 50      lists the events, also the small ones
-hint, again         in a goal: gives a hint, or begins again";
+hint, undo, again   in a goal: gives a hint, takes a step back, or begins again";
 
 const OF_LEVEL: &str = "\
 moves               lists what you can type in this task

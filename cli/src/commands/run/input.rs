@@ -42,8 +42,8 @@ impl Play {
                 self.screen.say(&refusal.to_string())?;
 
                 // The error names the nearest verb, which need not be a move of this task.
-                let task = self.player.task().filter(|task| task.terminal.is_none()).cloned();
-                task.map_or(Ok(()), |task| self.show_forms(&task))
+                let has_forms = self.player.task().is_some_and(|task| task.terminal.is_none());
+                if has_forms { self.show_forms() } else { Ok(()) }
             }
             Ok(Input::Move(what)) if self.player.activity().is_on_main_run() => self.do_move(&what),
             Ok(input) => {

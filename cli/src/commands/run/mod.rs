@@ -4,6 +4,7 @@
 //! predictions, quizzes and goals.
 
 mod challenge;
+mod exercise;
 mod goals;
 mod help;
 mod incident;

@@ -1,22 +1,20 @@
-//! The tasks of a level in the terminal: the user types steps or gestures until the task is done.
-//!
-//! Enter plays the solution, as non-interactive mode does.
+//! The start, the moves and the solution of a task in the terminal.
 
 use hashslot::failure::Failure;
-use hashslot_lesson::format::{Markdown, Move, Task, Tool};
+use hashslot_lesson::format::{Move, Task, Tool};
 use hashslot_lesson::readable::syntax_of;
 use hashslot_lesson::transcript::refusal_line;
 use hashslot_sim::session::Twin;
 use hashslot_view::designs::{Outcomes, disclaimer, secret_disclaimer};
 
 use super::item::{Item, Prose};
-use super::learner::UserInput;
 use super::play::Play;
 use crate::folded;
 
 /// The lines of a gesture's output that are shown. A reshard has lines and events for each slot.
 const GESTURE_LINES_MAX: usize = 40;
-const NO_HINT: &str = "No hint is left. `moves` lists what you can type.";
+const HOW_AT_GOAL: &str =
+    "Type your steps, as in $ run 5s. `hint` helps, `again` begins again, Enter gives up.";
 
 impl Play {
     /// Shows the task, and runs the steps that the user types. Returns when the current block is
@@ -39,7 +37,9 @@ impl Play {
             self.screen.show(&Item::Printed { lines: vec![sentence.message().english()] })?;
         }
 
-        self.read_moves(task)?;
+        if !self.read_moves()? {
+            self.solve(task)?;
+        }
         self.show_outcome_on_redis()
     }
 
@@ -54,25 +54,9 @@ impl Play {
         Ok(self.screen.show(&Item::Printed { lines: vec![line] })?)
     }
 
-    fn read_moves(&mut self, task: &Task) -> Result<(), Failure> {
-        if !self.learner.is_interactive() {
-            return self.solve(task);
-        }
-        self.show_forms(task)?;
-
-        let mut hints = task.hints.iter();
-        while self.is_at(task) {
-            match self.read_move("Your step:")? {
-                UserInput::Enter => return self.solve(task),
-                UserInput::Text(text) => self.do_in_task(&text, &mut hints)?,
-                UserInput::Numbers(_) => self.show_forms(task)?,
-            }
-        }
-        Ok(())
-    }
-
     /// Says what to type in place of the page's buttons and gestures.
-    pub(super) fn show_forms(&mut self, task: &Task) -> Result<(), Failure> {
+    pub(super) fn show_forms(&self) -> Result<(), Failure> {
+        let Some(task) = self.player.task() else { return Ok(self.screen.say(HOW_AT_GOAL)?) };
         let tools = task.tools.iter().cloned().map(Tool::Gesture).chain(task.typed_tools.clone());
         let controls = task.controls.iter().map(|control| {
             format!("press {}{}", control.label, if control.is_field { " | TEXT" } else { "" })
@@ -88,38 +72,6 @@ impl Play {
             lines.push(format!("`moves` has examples, {hint}and Enter plays a solution."));
         }
         Ok(self.screen.say_list(&lines)?)
-    }
-
-    /// Handles a line that the user has typed in a task or a challenge.
-    pub(super) fn do_in_task(
-        &mut self,
-        text: &str,
-        hints: &mut std::slice::Iter<Markdown>,
-    ) -> Result<(), Failure> {
-        let said = match text {
-            "hint" => match hints.next() {
-                Some(hint) => {
-                    return Ok(self.screen.show(&Item::Hint { text: Prose(hint.clone()) })?);
-                }
-                None => NO_HINT.to_owned(),
-            },
-            "undo" => match self.player.undo() {
-                Ok(()) => self.draw_news().map(|()| "Undone.".to_owned())?,
-                Err(why) => refusal_line(why),
-            },
-            "moves" => {
-                let lines = self.player.all_moves().iter().map(Move::to_string).collect();
-                return Ok(self.screen.show(&Item::Printed { lines })?);
-            }
-            _ => {
-                self.do_line(text)?;
-                let Some((task, note)) = self.player.task().zip(self.player.task_note()) else {
-                    return Ok(());
-                };
-                task.notes[note].1.plain_text()
-            }
-        };
-        Ok(self.screen.say(&said)?)
     }
 
     pub(super) fn do_move(&mut self, what: &Move) -> Result<(), Failure> {

@@ -7,7 +7,7 @@ use hashslot::file::{self, Mode, shown};
 use hashslot_core::lab::Player;
 use hashslot_core::sim::step::Step;
 use hashslot_lab::shell_line::{continued, joined};
-use hashslot_lesson::format::{Lesson, Markdown, Task};
+use hashslot_lesson::format::{Lesson, Task};
 use hashslot_lesson::transcript::refusal_line;
 use hashslot_lesson::workshop::{Printout, Prompt, WorkshopRequest};
 
@@ -51,16 +51,16 @@ impl Play {
 
         let is_first = self.lesson.tasks().next().is_some_and(|first| first.line == task.line);
         if self.learner.is_interactive() {
-            self.show_checks(task)?;
+            self.show_checks()?;
             if is_first {
                 self.screen.say(WORDS)?;
             }
         }
 
-        let (block, mut hints) = (self.player.block(), task.hints.iter());
+        let (block, mut hints_shown) = (self.player.block(), 0);
         while self.player.block() == block {
             match self.read_statement()? {
-                Some(line) => self.do_in_workshop(&line, task, &mut hints)?,
+                Some(line) => self.do_in_workshop(&line, &mut hints_shown)?,
                 None => return self.solve_in_workshop(),
             }
         }
@@ -91,21 +91,13 @@ impl Play {
         }
     }
 
-    fn do_in_workshop(
-        &mut self,
-        line: &str,
-        task: &Task,
-        hints: &mut std::slice::Iter<Markdown>,
-    ) -> Result<(), Failure> {
+    fn do_in_workshop(&mut self, line: &str, hints_shown: &mut usize) -> Result<(), Failure> {
         match line {
             "q" => Err(Failure::Left),
             "help" => Ok(self.screen.say(WORDS)?),
             "status" => self.draw_status(),
-            "task" => self.show_checks(task),
-            "hint" => match hints.next() {
-                Some(hint) => Ok(self.screen.show(&Item::Hint { text: Prose(hint.clone()) })?),
-                None => Ok(self.screen.say("There are no more hints. `skip` plays a solution.")?),
-            },
+            "task" => self.show_checks(),
+            "hint" => self.show_hint(hints_shown),
             "undo" => {
                 let said = self.player.undo_line().map_or_else(refusal_line, |it| it.english());
                 Ok(self.screen.say(&said)?)
@@ -114,14 +106,13 @@ impl Play {
                 self.request_in_workshop(&WorkshopRequest::Rebuild)
             }
             "skip" => self.skip_in_workshop(),
-            "cancel" => self.type_in_workshop(&Step::Interrupt.to_string(), task),
-            _ => self.type_in_workshop(line, task),
+            "cancel" => self.type_in_workshop(&Step::Interrupt.to_string()),
+            _ => self.type_in_workshop(line),
         }
     }
 
-    fn type_in_workshop(&mut self, line: &str, task: &Task) -> Result<(), Failure> {
-        let block = self.player.block();
-        let before = (self.player.checks(block), self.player.task_note());
+    fn type_in_workshop(&mut self, line: &str) -> Result<(), Failure> {
+        let (block, before) = (self.player.block(), self.player.exercise());
         let (output, refusal) = match self.player.type_line(line) {
             Ok(typed) => (typed.output, typed.refusal),
             Err(refusal) => (Vec::new(), Some(refusal)),
@@ -134,11 +125,12 @@ impl Play {
             return Ok(self.screen.say("This task is done.")?);
         }
 
-        if self.player.checks(block) != before.0 {
-            self.show_checks(task)?;
+        let Some((before, now)) = before.zip(self.player.exercise()) else { return Ok(()) };
+        if now.checklist != before.checklist {
+            self.show_checklist(&now)?;
         }
-        if let Some(note) = self.player.task_note().filter(|&note| Some(note) != before.1) {
-            self.screen.say(&task.notes[note].1.plain_text())?;
+        if now.feedback != before.feedback {
+            self.show_feedback(&now)?;
         }
         Ok(())
     }
@@ -186,21 +178,7 @@ impl Play {
         Ok(())
     }
 
-    fn show_checks(&mut self, task: &Task) -> Result<(), Failure> {
-        let labels = task.terminal.as_ref().map_or(&[][..], |terminal| &terminal.labels);
-        let mut rows = Vec::new();
-        for (index, check) in self.player.checks(self.player.block()).into_iter().enumerate() {
-            let label = labels.get(index).and_then(Option::as_ref).map(Markdown::plain_text);
-            let value = check.value.map(|value| format!(" ({})", value.english()));
-            rows.push(format!(
-                "[{}] {}{}",
-                if check.is_met { "x" } else { "-" },
-                label.unwrap_or_else(|| check.wording.english()),
-                value.unwrap_or_default()
-            ));
-        }
-
-        rows.extend(task.number().map(|_| "[-] Type the number at the prompt".to_owned()));
-        Ok(self.screen.say_list(&rows)?)
+    fn show_checks(&self) -> Result<(), Failure> {
+        self.player.exercise().map_or(Ok(()), |exercise| self.show_checklist(&exercise))
     }
 }

@@ -9,8 +9,8 @@ use hashslot_core::sim::step::{ClientName, Line, Step};
 use hashslot_lab::shell_line::{Driver, ReadLine};
 use hashslot_lesson::Refusal;
 use hashslot_lesson::format::Move;
-use hashslot_lesson::level::Operator;
 use hashslot_lesson::reader::Input;
+use hashslot_lesson::task::Operator;
 use hashslot_lesson::transcript::Output;
 use hashslot_message::{Locale, Message, Template};
 

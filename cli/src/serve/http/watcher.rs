@@ -50,15 +50,21 @@ impl Watcher {
         };
         let steps = match &request.ask {
             RequestKind::Do { line } => lab.steps_for_served(line),
+            RequestKind::Move(request) => lab.served_steps_of(&request.what),
             _ => None,
         };
         let responses = if steps.is_some() || lab.is_for_served(&request.ask) {
-            let done = match steps {
-                Some(steps) => self.perform(&steps).await?,
+            let done = match &steps {
+                Some(steps) => self.perform(steps).await?,
                 None => self.forward(&request.ask).await?,
             };
             self.refresh(&mut lab).await?;
-            vec![lab.served_output(request.id, &request.ask, done)]
+            vec![match (&request.ask, steps, done) {
+                (RequestKind::Move(_), Some(steps), Ok(output)) => {
+                    lab.served_move(request.id, &steps, output)
+                }
+                (ask, _, done) => lab.served_output(request.id, ask, done),
+            }]
         } else {
             if lab.wants_snapshot(&request.ask) {
                 self.refresh(&mut lab).await?;

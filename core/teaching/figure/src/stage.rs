@@ -6,8 +6,8 @@ use hashslot_message::{Locale, message};
 use hashslot_sim::World;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{
-    Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, LevelOverlay, Picture, Snapshot,
-    Sources, failover_sentence, visible_messages,
+    Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, Picture, Snapshot, Sources,
+    TaskOverlay, failover_sentence, visible_messages,
 };
 use hashslot_view::scene::{ClientRole, MessageKind, Party, Scene};
 use hashslot_view::{ProcessStatus, Stage};
@@ -84,12 +84,12 @@ pub fn drawing(
 
     let is_side = figure.design.is_some();
     let needs =
-        LessonNeeds { is_level: true, has_failover: figure.has_tools, ..LessonNeeds::of(lesson) };
+        LessonNeeds { has_tasks: true, has_failover: figure.has_tools, ..LessonNeeds::of(lesson) };
     let plan = LayoutPlan::of(&snapshot, &lesson.front.cluster, needs, layers);
     let layout = if is_side { plan.for_side() } else { plan }.layout(size);
 
     let invitations = if figure.has_tools { invitations(&stage) } else { Vec::new() };
-    let overlay = LevelOverlay { invitations, shows_witnesses: is_side, ..LevelOverlay::default() };
+    let overlay = TaskOverlay { invitations, shows_witnesses: is_side, ..TaskOverlay::default() };
     let staging = (&lesson.front.staging, layers);
     let sources = Sources {
         messages: &visible_messages(&scene, layers),

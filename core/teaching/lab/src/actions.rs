@@ -9,13 +9,13 @@ use hashslot_base::SimDuration;
 use hashslot_diagnosis::report::RunWithout;
 use hashslot_lesson::guide::Edit;
 use hashslot_lesson::incident::IncidentRequest;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::level::LevelRequest;
 use crate::request::{CursorRequest, LessonRequest, PlayRequest, RunRequest, TypedLine};
+use crate::task::LevelRequest;
 
 /// A recorded state-changing request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

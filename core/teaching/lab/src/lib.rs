@@ -9,7 +9,8 @@
 //! - the request/response protocol, playback of a whole block, and the course's chapters;
 //! - navigation in time, and the view state for a given time and viewpoint;
 //! - saving and restoring a lab as text, and watching a cluster served to external clients;
-//! - the requests at a goal, in a [`level`], and in an incident, which hides what is not found out;
+//! - the menus of the picture, and the moves that they send;
+//! - the requests at a [`task`], at a goal, and in an incident, which hides what is not found out;
 //! - the [`sandbox`], which has no lesson and in which time runs;
 //! - [`authoring`]: the preview, the recording and the generated blocks of the editor;
 //! - the turns of a presentation, and the plans for teachers;
@@ -28,7 +29,9 @@ mod escaped_reply;
 #[doc(hidden)]
 pub mod experiment;
 pub mod hand_in;
-pub mod level;
+#[allow(missing_docs, reason = "the module is for our own front ends")]
+#[doc(hidden)]
+pub mod menu;
 #[doc(hidden)]
 pub mod node_names;
 mod opening;
@@ -51,18 +54,25 @@ mod served;
 mod share_link;
 #[doc(hidden)]
 pub mod shell_line;
+pub mod task;
 mod view_state;
 mod viewpoint;
 mod workspace;
+
+/// The earlier name of [`task`].
+#[deprecated(note = "renamed to `task`")]
+pub mod level {
+    pub use crate::task::*;
+}
 
 pub use builtin::{
     BUILTIN_INCIDENTS, BUILTIN_LESSONS, BUILTIN_LEVELS, BUILTIN_WORKSHOPS, BuiltinLesson, Fetch,
 };
 pub use course::{CHAPTERS, Chapter, TRACKS, course_order};
 pub use escaped_reply::decoded_text;
-pub use opening::own_key;
-pub use request::{Request, RequestKind};
-pub use response::{Arrow, Lane, LessonInfo, Mark, Response, ResponseKind, ViewState};
+pub use opening::{link_to_text, own_key};
+pub use request::{MoveRequest, Request, RequestKind};
+pub use response::{Arrow, Lane, LessonInfo, Mark, PlayedLine, Response, ResponseKind, ViewState};
 pub use sandbox::copy::sandbox_link;
 pub use served::{Clock, Live, ServedStatus, WatchMode};
 pub use share_link::{PREFIX as LINK_LEAD, repair_fragment as mended_address};
@@ -156,6 +166,14 @@ impl Lab {
             LabRequest::Open(OpenRequest::CarryOver { lab }) => self.carry_over(&lab),
             LabRequest::Author(request) => self.on_author(request),
             LabRequest::Present(request) => self.present(request),
+            LabRequest::Move(request) => {
+                let workspace = self.workspace.as_mut().ok_or_else(nothing_open)?;
+                let response = workspace.play_move(&request, &mut self.viewpoint)?;
+                if let Some(presentation) = &mut self.presentation {
+                    presentation.is_trying = true;
+                }
+                Ok(self.with_turn(response))
+            }
             LabRequest::Run(request) if self.presentation.is_some() => {
                 self.respond_in_presentation(request)
             }

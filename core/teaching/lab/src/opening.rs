@@ -41,15 +41,7 @@ impl Lab {
 
     /// Opens a lesson, saved run or link, detected from the content.
     pub(super) fn open_text(&mut self, file: &str, source: &str) -> LabResult {
-        if source.len() > TEXT_MAX {
-            return Err(refusal!(
-                "{file} has {size} KB: a lesson has at most 1,024 KB, a saved run {limit} KB; \
-                 `hashslot run` plays longer ones",
-                file,
-                size = source.len() / 1024,
-                limit = TEXT_MAX / 1024,
-            ));
-        }
+        check_size(file, source)?;
         if is_link(source) {
             return self.open_link(source);
         }
@@ -109,20 +101,10 @@ impl Lab {
     }
 
     fn open(&mut self, opened: LabSource, file: &str, source: &str) -> ResponseKind {
-        let (player, note) = match player_of(file, source, &opened) {
-            Ok(found) => found,
-            Err(diagnostics) => return ResponseKind::Broken { diagnostics },
-        };
-        let ignored = player.lesson().front.config_note().filter(|_| player.incident().is_none());
-        let note = note.or(ignored.map(|note| message!("Some settings have {note}.", note)));
-        let at = player.session().world().now();
-        let mut workspace = Workspace::new(opened, player, at);
-        workspace.player.play_to_pause();
-        workspace.player.seek(at);
-        if workspace.player.activity().is_on_main_run() {
-            workspace.play_to_task();
+        match Workspace::of_text(opened, file, source) {
+            Ok((workspace, note)) => self.set_workspace(workspace, note),
+            Err(diagnostics) => ResponseKind::Broken { diagnostics },
         }
-        self.set_workspace(workspace, note)
     }
 
     /// Replaces the open lesson or run, resets the viewpoint, and returns the `LabSource` response.
@@ -181,7 +163,50 @@ impl Lab {
     }
 }
 
+/// Returns the URL fragment that opens a lesson or a saved run; `None` if the text does not open.
+///
+/// It builds no view, so a program that only writes links does not contain the rest of the lab.
+///
+/// # Errors
+///
+/// If the text is too long for a link.
+#[doc(hidden)]
+pub fn link_to_text(file: &str, source: &str) -> Result<Option<String>, Refusal> {
+    check_size(file, source)?;
+    let opened = LabSource::Text { file: file.to_owned(), source: source.to_owned() };
+    let found = Workspace::of_text(opened, file, source).ok();
+    found.map(|(workspace, _)| workspace.link()).transpose()
+}
+
 impl Workspace {
+    /// Plays a text to its first pause. Returns a notice with it, or else the diagnostics.
+    fn of_text(
+        opened: LabSource,
+        file: &str,
+        source: &str,
+    ) -> Result<(Workspace, Option<Message>), Vec<String>> {
+        let (player, note) = player_of(file, source, &opened)?;
+        let ignored = player.lesson().front.config_note().filter(|_| player.incident().is_none());
+        let note = note.or(ignored.map(|note| message!("Some settings have {note}.", note)));
+        let at = player.session().world().now();
+        let mut workspace = Workspace::new(opened, player, at);
+        workspace.player.play_to_pause();
+        workspace.player.seek(at);
+        if workspace.player.activity().is_on_main_run() {
+            workspace.play_to_task();
+        }
+        Ok((workspace, note))
+    }
+
+    pub(super) fn link(&self) -> Result<String, Refusal> {
+        if self.opened.embedded_bytes() > share_link::EMBEDDED_MAX {
+            return Err(refusal!(
+                "this run is too long for a link: share the file that it came from"
+            ));
+        }
+        Ok(share_link::write(&self.saved()))
+    }
+
     pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<Message>) -> ResponseKind {
         self.check_for_dead_end();
         let (id, key) = match &self.opened {
@@ -251,6 +276,19 @@ impl Workspace {
             ),
         })
     }
+}
+
+fn check_size(file: &str, source: &str) -> Result<(), Refusal> {
+    if source.len() > TEXT_MAX {
+        return Err(refusal!(
+            "{file} has {size} KB: a lesson has at most 1,024 KB, a saved run {limit} KB; \
+             `hashslot run` plays longer ones",
+            file,
+            size = source.len() / 1024,
+            limit = TEXT_MAX / 1024,
+        ));
+    }
+    Ok(())
 }
 
 fn is_link(source: &str) -> bool {

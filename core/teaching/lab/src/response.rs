@@ -6,9 +6,11 @@ use hashslot_base::{NodeId, SimDuration};
 use hashslot_diagnosis::Diagnosis;
 use hashslot_diagnosis::survival::Survival;
 use hashslot_lesson::StarCause;
-use hashslot_lesson::format::Lesson;
+use hashslot_lesson::exercise::Exercise;
+use hashslot_lesson::format::{Block, Lesson};
 use hashslot_lesson::incident::IncidentState;
 use hashslot_lesson::readable::Format;
+use hashslot_lesson::task::Offer;
 use hashslot_lesson::{LessonState, Refusal};
 use hashslot_message::{Locale, Message, binary_fields};
 use hashslot_view::mesh::Mesh;
@@ -21,11 +23,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::authoring::RecordedStep;
 use crate::experiment::ExperimentState;
-use crate::level::LevelState;
 use crate::presentation::Turn;
 use crate::sandbox::{RedisCliState, SandboxState};
 use crate::sequence::Sequence;
 use crate::served::Live;
+use crate::task::LevelState;
 
 /// A response to a lab request.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -137,6 +139,18 @@ pub enum ResponseKind {
     /// The script lines of a move.
     #[doc(hidden)]
     Steps(Vec<String>),
+    /// A move was played: the lines that it has run, and the updated view state.
+    #[doc(hidden)]
+    Played { lines: Vec<PlayedLine>, shown: Box<ViewState> },
+}
+
+/// A script line that has run, with its output.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PlayedLine {
+    pub text: String,
+    pub printed: Vec<String>,
+    pub format: Format,
 }
 
 /// The index entry of a built-in lesson.
@@ -231,7 +245,7 @@ pub struct ViewState {
     /// The state of the tasks: always in a level, and in a lesson while the picture is theirs.
     #[serde(default)]
     pub level: Option<LevelState>,
-    /// In a [`ResponseKind::Did`], the simulator's reason for rejecting the line, if it did.
+    /// After a line or a move, the simulator's reason for rejecting a step, if it did.
     #[doc(hidden)]
     #[serde(skip)]
     pub refusal: Option<String>,
@@ -263,17 +277,34 @@ pub struct ViewState {
     #[doc(hidden)]
     #[serde(skip)]
     pub experiment: Option<ExperimentState>,
+    /// The gestures that the open goal allows. A task has its offers in `level`.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub goal_offers: Vec<Offer>,
 }
 
 binary_fields!(
     ViewState: client_actors, refusal, output_format, node_ids, turn, replay_from, is_dead_end,
-    sequence, experiment
+    sequence, experiment, goal_offers
 );
 
 impl ViewState {
     /// The current branch, unless it is the lesson's main run.
     pub fn branch(&self) -> Option<&Lane> {
         self.lanes.iter().skip(1).find(|lane| lane.is_current)
+    }
+
+    /// The open task or goal, which is the block `index` of `lesson`.
+    #[doc(hidden)]
+    pub fn exercise(&self, lesson: &Lesson, index: usize) -> Option<Exercise> {
+        match lesson.blocks.get(index)? {
+            Block::Goal(goal) => Some(Exercise::of_goal(goal, &self.lesson, self.is_dead_end)),
+            Block::Task(task) => {
+                let checks = self.workshop().map_or(&[][..], |workshop| &workshop.checks);
+                Some(Exercise::of_task(task, self.level.as_ref()?.note, checks))
+            }
+            _ => None,
+        }
     }
 }
 

@@ -103,6 +103,7 @@ pub fn build(
         is_dead_end: false,
         sequence: None,
         experiment: None,
+        goal_offers: Vec::new(),
     }
 }
 

@@ -1,10 +1,11 @@
 //! Lessons: their Markdown [`format`](mod@format), and how they are played and tested.
 //!
 //! The [`Runner`] says what should happen next, and executes nothing. The [`Player`] carries that
-//! out on a simulated session. A [`goal`], a [`level`] and an [`incident`] each add the learner's
-//! own steps, which the [`reader`] reads and the [`judge`] evaluates. [`checks`] finds an author's
-//! mistakes, and [`readable`] says what each part of a reply is. `guide` turns shell lines into
-//! steps, for lessons, for the sandbox, and for the terminal of a [`workshop`].
+//! out on a simulated session. A [`task`], a [`goal`] and an [`incident`] each add the learner's
+//! own steps, which the [`reader`] reads and the [`judge`] evaluates. Front ends show a task and a
+//! goal alike, as an [`exercise`]. [`checks`] finds an author's mistakes, and [`readable`] says
+//! what each part of a reply is. `guide` turns shell lines into steps, for lessons, for the
+//! sandbox, and for the terminal of a [`workshop`].
 
 #![warn(missing_docs)]
 
@@ -13,6 +14,7 @@ pub mod checks;
 pub mod claims;
 #[doc(hidden)]
 pub mod compat;
+pub mod exercise;
 pub mod format;
 pub mod goal;
 #[doc(hidden)]
@@ -20,7 +22,6 @@ pub mod guide;
 pub mod incident;
 mod inspect;
 pub mod judge;
-pub mod level;
 mod player;
 pub mod readable;
 pub mod reader;
@@ -28,8 +29,15 @@ mod refusal;
 #[doc(hidden)]
 pub mod run_steps;
 mod runner;
+pub mod task;
 pub mod transcript;
 pub mod workshop;
+
+/// The earlier name of [`task`].
+#[deprecated(note = "renamed to `task`")]
+pub mod level {
+    pub use crate::task::*;
+}
 
 pub use format::setup_of;
 pub use inspect::inspect;

@@ -63,6 +63,6 @@ pub use links::LinkTarget;
 pub use markup::Markup;
 pub use mesh::MeshPicture;
 pub use rows::flag_name;
-pub use sources::{Invitation, LevelOverlay, RealNode, Snapshot, Sources};
+pub use sources::{Invitation, RealNode, Snapshot, Sources, TaskOverlay};
 pub use text::{EstimatedWidths, Font, TextMeasure};
 pub use units::duration;

@@ -28,7 +28,7 @@ pub struct Snapshot<'a> {
 
 /// The elements that a game level adds to the picture, or hides.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct LevelOverlay {
+pub struct TaskOverlay {
     /// Whether the bar shows only the map that the learner has fetched with CLUSTER SLOTS.
     pub hides_slots: bool,
     /// Whether time stands still until the learner's next move.
@@ -97,7 +97,7 @@ pub struct Sources<'a> {
     /// The real cluster, if the picture shows one instead of a simulation.
     pub observed: Option<&'a ObservedCluster>,
     /// The overlay of the game level, if the lesson is a level.
-    pub level: Option<&'a LevelOverlay>,
+    pub level: Option<&'a TaskOverlay>,
     /// The number of external client connections, if the simulated cluster is served over TCP.
     pub connections: Option<u32>,
     /// In a large cluster, the port of a node whose shard is shown in detail; `None` for the first.

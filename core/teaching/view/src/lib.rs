@@ -50,7 +50,7 @@ pub use flights::{Flight, Traffic, flights_of};
 pub use hashing::{Hashing, POLYNOMIAL, hashing, shifts};
 pub use incompatibility::Incompatibility;
 pub use list::{EventKinds, EventList, event_list, event_list_in};
-pub use log::{log_lines_of, log_of};
+pub use log::{log_lines_of, log_of, utc_time};
 pub use names::Names;
 pub use narration::narrate;
 pub use own_writes::{OwnWrite, WriteStatus, own_writes};

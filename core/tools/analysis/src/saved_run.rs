@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hashslot_lab::{Lab, Request, RequestKind, ResponseKind};
+use hashslot_lab::link_to_text;
 use hashslot_message::{Message, message};
 use hashslot_sim::session::{Budget, Entry, Loader, Progress};
 use hashslot_sim::{Level, Session};
@@ -56,15 +56,6 @@ impl SavedRun {
 
 /// Returns the URL fragment that opens a lesson or a saved run, or the reason it cannot be opened.
 pub(crate) fn fragment_of(file: &str, source: &str) -> Result<String, Message> {
-    let mut lab = Lab::new();
-    let mut answer = |ask| lab.handle(Request { id: 0, ask }).pop().map(|response| response.answer);
-    let opened = answer(RequestKind::OpenText { file: file.to_owned(), source: source.to_owned() });
-    match (opened, answer(RequestKind::Link)) {
-        (_, Some(ResponseKind::Link { text })) => Ok(text),
-        (Some(ResponseKind::Refused { hint }), _)
-        | (Some(ResponseKind::Opened { .. }), Some(ResponseKind::Refused { hint })) => {
-            Err(Message::verbatim(hint))
-        }
-        _ => Err(message!("this lesson does not open: look at it with `hashslot serve`")),
-    }
+    let link = link_to_text(file, source).map_err(|refusal| refusal.message())?;
+    link.ok_or_else(|| message!("this lesson does not open: look at it with `hashslot serve`"))
 }

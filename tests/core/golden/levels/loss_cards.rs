@@ -9,7 +9,7 @@ use hashslot_core_tests::seeds;
 use hashslot_diagnosis::shop::{Explanation, Reason};
 use hashslot_lesson::StarCause;
 use hashslot_lesson::format::{Measure, Move, WrittenMove};
-use hashslot_lesson::level::{ChallengeRequest, Score};
+use hashslot_lesson::task::{ChallengeRequest, Score};
 use hashslot_sim::requests::{Outcome, Refusal};
 
 use super::players::{par_and_limit, play};

@@ -5,7 +5,7 @@ use hashslot_core::lab::Player;
 use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::seeds;
 use hashslot_lesson::format::Move;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 use crate::lessons::LessonFile;
 

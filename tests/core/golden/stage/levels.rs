@@ -7,7 +7,7 @@ use hashslot_core::lesson::{Observation, RunnerRequest};
 use hashslot_core_tests::seeds;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::format::{Move, WrittenMove};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use libtest_mimic::Trial;
 
 use super::StageCheck;

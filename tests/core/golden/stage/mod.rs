@@ -17,8 +17,8 @@ use hashslot_core::lesson::{Block, Lesson, Predict, RunnerRequest};
 use hashslot_message::English;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{
-    Cover, EstimatedWidths, LayoutPlan, LevelOverlay, Markup, Picture, Snapshot, Sources,
-    StageSetup, visible_messages,
+    Cover, EstimatedWidths, LayoutPlan, Markup, Picture, Snapshot, Sources, StageSetup,
+    TaskOverlay, visible_messages,
 };
 use libtest_mimic::Trial;
 
@@ -80,9 +80,9 @@ impl StageCheck {
         let (front, level) = (&self.lesson.front, shown.level.as_ref());
         let is_challenge = level.is_some_and(|level| level.challenge.is_some());
         let StageSetup { layers, needs, ref founding } = self.setups[usize::from(is_challenge)];
-        let overlay = level.map(|level| LevelOverlay {
+        let overlay = level.map(|level| TaskOverlay {
             hides_slots: self.lesson.task(level.block).is_some_and(|task| task.hides_slots),
-            ..LevelOverlay::default()
+            ..TaskOverlay::default()
         });
         let snapshot = Snapshot {
             stage: &shown.stage,

@@ -4,7 +4,7 @@
 use hashslot_core::lab::{Player, RequestKind};
 use hashslot_core::lesson::Lesson;
 use hashslot_message::English;
-use hashslot_stage::{EstimatedWidths, LayoutPlan, LevelOverlay, Picture, Sources, StageSetup};
+use hashslot_stage::{EstimatedWidths, LayoutPlan, Picture, Sources, StageSetup, TaskOverlay};
 
 use crate::moments::drawn::{DESKTOP, Viewer};
 
@@ -54,7 +54,7 @@ fn tables(lines: &[&str]) -> String {
     let (setup, snapshot) = (StageSetup::of(&viewer.lesson, false), viewer.snapshot());
     let layout =
         LayoutPlan::of(&snapshot, &setup.founding, setup.needs, setup.layers).layout(DESKTOP);
-    let overlay = LevelOverlay { shows_witnesses: true, ..LevelOverlay::default() };
+    let overlay = TaskOverlay { shows_witnesses: true, ..TaskOverlay::default() };
     let staging = (&viewer.lesson.front.staging, setup.layers);
     let sources = Sources {
         level: Some(&overlay),

@@ -2,7 +2,7 @@
 
 use hashslot_diagnosis::shop::Explanation;
 use hashslot_lesson::format::{Colour, Lesson, Move, render_all};
-use hashslot_lesson::level::{ChallengeRequest::*, ChallengeState};
+use hashslot_lesson::task::{ChallengeRequest::*, ChallengeState};
 use hashslot_lesson::{Observation, Player, RunnerRequest};
 
 const LEVEL: &str = include_str!("../../../data/cli/challenge.md");

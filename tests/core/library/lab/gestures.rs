@@ -7,7 +7,7 @@ use hashslot_core::lab::{BUILTIN_LEVELS, RequestKind, ResponseKind};
 use hashslot_core::view::ProcessStatus;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::format::Move;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 fn steps_of(lab: &mut TestLab, what: Move) -> Vec<String> {
     match lab.request(RequestKind::Steps { what, new_node: None }) {

@@ -6,7 +6,7 @@ use hashslot_core::lesson::{Block, Goal, Lesson, RunnerRequest};
 use hashslot_core::sim::step::Step;
 use hashslot_core::view::ProcessStatus;
 use hashslot_core_tests::test_lab::{TestLab, has_done};
-use hashslot_lab::level::LevelRequest;
+use hashslot_lab::task::LevelRequest;
 use hashslot_lesson::format::Move;
 use hashslot_lesson::goal::NearMiss;
 

@@ -4,7 +4,7 @@ use hashslot_core::base::SimDuration;
 use hashslot_core::lab::level::{LevelRequest, LevelState};
 use hashslot_core::lab::{RequestKind, ViewState};
 use hashslot_core_tests::test_lab::TestLab;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 /// A day of a minute with three failovers: far more than fits on the screen at its own pace.
 const LEVEL: &str = r#"---

@@ -13,6 +13,7 @@ mod lessons;
 mod level_playback;
 mod levels;
 pub mod links;
+mod menus;
 mod own_writes;
 mod pasted_servers;
 mod presentation;

@@ -6,7 +6,7 @@ use hashslot_core::lab::{Player, RequestKind};
 use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::format::Move;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\n\
     misconception: M\ncluster: { masters: 3, node-timeout: 2s }\n---\n\n";

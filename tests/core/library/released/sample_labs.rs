@@ -6,7 +6,7 @@ use hashslot_core::lab::{BUILTIN_LESSONS, Pause, RequestKind, ResponseKind};
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::{SimDuration, Version};
 use hashslot_core_tests::test_lab::TestLab;
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 use crate::lab::links::forged;
 

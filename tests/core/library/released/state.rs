@@ -11,7 +11,7 @@ use hashslot_core::sim::session::Session;
 use hashslot_core::store::dataset_digest;
 use hashslot_core::view::Stage;
 use hashslot_core_tests::test_lab::TestLab;
-use hashslot_lesson::level::ChallengeState;
+use hashslot_lesson::task::ChallengeState;
 use serde::{Deserialize, Serialize};
 
 /// Stored runs whose digests a correction has changed, by the end of their name. They open with a

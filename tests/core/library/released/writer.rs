@@ -19,7 +19,7 @@ use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::incident::{self, CAUSES, FULL, REPAIR};
 use hashslot_core_tests::test_lab::TestLab;
 use hashslot_lesson::Player;
-use hashslot_lesson::level::{ActionKind, ChallengeRequest};
+use hashslot_lesson::task::{ActionKind, ChallengeRequest};
 use hashslot_lesson::workshop::WorkshopRequest;
 
 use super::sample_labs::{

@@ -55,7 +55,7 @@ pub enum Action {
     Terminal(TerminalInput),
     TogglePresent,
     Busy(bool),
-    /// A gesture was sent to the lab; `None` if the lab has refused it.
+    /// A move was sent to the lab, with its gesture if it is one.
     Take(Option<Gesture>),
     /// A lesson was opened: how it was entered, and the lab's response.
     Arrived(Arrival, ResponseKind),

@@ -25,8 +25,9 @@ use super::worlds::World;
 use super::{Lesson, LessonInfo, Pause, Reason, Redirected, RunnerRequest, ViewState};
 pub use action::Action;
 pub use aliases::Aliases;
-pub use mode::{Activity, PageMode, current_goal, current_task, open_incident};
-pub use panels::{ClassSheet, Form, Panels, Sheet, Tab};
+pub use hashslot_lab::menu::{Form, current_goal, current_task, open_incident};
+pub use mode::{Activity, PageMode};
+pub use panels::{ClassSheet, Panels, Sheet, Tab};
 pub use terminal_queue::{TerminalInput, TerminalQueue};
 pub use tools::{ClusterCopy, CopySource, Doctor, Editor, OpenDraft};
 
@@ -233,7 +234,7 @@ impl Model {
 
     /// Whether the caption has the few buttons for playback that replace the timeline.
     pub fn has_transport(&self) -> bool {
-        self.is_in_unit() || self.is_level()
+        self.is_in_unit() || self.shows_task()
     }
 
     /// Whether the sandbox is open.
@@ -247,8 +248,8 @@ impl Model {
     }
 
     /// Whether the picture is that of a task, as it always is in a level.
-    pub fn is_level(&self) -> bool {
-        self.activity().is_level()
+    pub fn shows_task(&self) -> bool {
+        self.activity().is_task()
     }
 }
 

@@ -2,8 +2,8 @@
 //!
 //! | [`PageMode`] | [`Activity`] |
 //! |---|---|
-//! | `Learning` | a lesson, a level, an incident or the sandbox |
-//! | `Editor` | the preview of a draft: a lesson, a level or an incident |
+//! | `Learning` | a lesson, a task, an incident or the sandbox |
+//! | `Editor` | the preview of a draft: a lesson, a task or an incident |
 //! | `Doctor` | the simulated copy of a pasted cluster, as a lesson |
 //! | `Copy` | the simulated copy of a watched cluster or a deployment, as a sandbox |
 //! | `Served` | the server's cluster, as a lesson |
@@ -13,14 +13,13 @@
 
 use std::rc::Rc;
 
-use hashslot_lab::level::LevelState;
 use hashslot_lab::sandbox::SandboxState;
-use hashslot_lesson::format::{Block, Goal, Task};
+use hashslot_lab::task::LevelState;
 use hashslot_lesson::incident::IncidentState;
 
 use super::{ClusterCopy, Doctor, Editor};
 use crate::browser::locale::t;
-use crate::lab::{Lesson, Pause, ViewState};
+use crate::lab::ViewState;
 
 /// The purpose for which the page uses a lab.
 #[derive(Clone, Default, PartialEq)]
@@ -96,7 +95,7 @@ impl PageMode {
 pub enum Activity<'a> {
     Lesson,
     /// A task of a level, a workshop or a lesson, or the text about its result.
-    Level(&'a LevelState),
+    Task(&'a LevelState),
     Incident(&'a IncidentState),
     Sandbox(&'a SandboxState),
 }
@@ -106,37 +105,17 @@ impl<'a> Activity<'a> {
     pub fn of(shown: &'a ViewState) -> Activity<'a> {
         let sandbox = shown.sandbox.as_ref().map(Activity::Sandbox);
         let incident = shown.incident.as_ref().map(Activity::Incident);
-        let level = shown.level.as_ref().map(Activity::Level);
+        let level = shown.level.as_ref().map(Activity::Task);
         sandbox.or(incident).or(level).unwrap_or(Activity::Lesson)
     }
 
-    /// Whether this is a level.
-    pub fn is_level(self) -> bool {
-        matches!(self, Activity::Level(_))
+    /// Whether this is a task.
+    pub fn is_task(self) -> bool {
+        matches!(self, Activity::Task(_))
     }
 
     /// Whether this is the sandbox.
     pub fn is_sandbox(self) -> bool {
         matches!(self, Activity::Sandbox(_))
     }
-}
-
-/// The incident of `shown`, until its debrief.
-pub fn open_incident(shown: &ViewState) -> Option<&IncidentState> {
-    shown.incident.as_ref().filter(|incident| incident.is_open())
-}
-
-/// The goal that the learner works on.
-pub fn current_goal<'a>(lesson: &'a Lesson, shown: &ViewState) -> Option<&'a Goal> {
-    let is_waiting = shown.lesson.pause == Pause::Waiting;
-    match lesson.blocks.get(shown.lesson.block).filter(|_| is_waiting)? {
-        Block::Goal(goal) => Some(goal),
-        _ => None,
-    }
-}
-
-/// The task that the learner works on. A challenge counts once it has begun.
-pub fn current_task<'a>(lesson: &'a Lesson, shown: &ViewState) -> Option<&'a Task> {
-    let level = shown.level.as_ref()?;
-    lesson.task(level.block).filter(|task| task.challenge.is_none() || level.challenge.is_some())
 }

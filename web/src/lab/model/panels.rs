@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use hashslot_lab::menu::Form;
 use hashslot_lesson::format::LookTarget;
 
 /// The open panels and the highlighted targets.
@@ -65,22 +66,4 @@ impl Panels {
 pub enum ClassSheet {
     Invitation,
     Roster,
-}
-
-/// A form of the sandbox.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Form {
-    New,
-    Create,
-    /// Moves slots of this master; `count` is the initial number, if the user has pointed at one.
-    Move {
-        source: u16,
-        target: Option<u16>,
-        count: Option<u32>,
-    },
-    Write,
-    /// Reads a key from this node.
-    Ask(u16),
-    /// Changes a setting, initially of this node.
-    Setting(Option<u16>),
 }

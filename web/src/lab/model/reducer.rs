@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use hashslot_lab::level::WorkshopState;
+use hashslot_lab::task::WorkshopState;
 use yew::prelude::*;
 
 use super::{
@@ -45,16 +45,21 @@ impl Reducible for Model {
                 model.taken = None;
                 model.actions += 1;
                 model.hold = model.hold.or_else(|| model.hold_for(&answer));
+                let refusal = match &answer {
+                    ResponseKind::Played { shown, .. } => shown.refusal.clone(),
+                    _ => None,
+                };
                 model.apply_response(answer);
                 model.follow();
                 model.run_sandbox();
-                // The response to an action in a level shows its first moment already.
-                if model.is_level() && model.motion == Playback::Starting {
+                model.note = refusal.map(AttrValue::from).or(model.note);
+                // The response to an action in a task shows its first moment already.
+                if model.shows_task() && model.motion == Playback::Starting {
                     model.motion = Playback::Playing;
                 }
             }
             Action::Polled(answer) => model.apply_poll(answer),
-            Action::Play if model.hold.is_some() || model.is_level() || !model.shows_steps() => {
+            Action::Play if model.hold.is_some() || model.shows_task() || !model.shows_steps() => {
                 model.follow()
             }
             Action::Play => {
@@ -131,14 +136,10 @@ impl Model {
     }
 
     fn tell_terminal(&mut self, input: TerminalInput) {
-        // The terminal shows the lines of a gesture from here on.
-        self.taken = None;
-        let is_echo = matches!(input, TerminalInput::Echo { .. });
-        // The sandbox's terminal follows the lab's log, which has these lines too.
-        if !(is_echo && self.is_sandbox()) {
-            self.panels.is_terminal_open |= !is_echo && !self.is_workshop();
-            self.terminal_queue.push(input);
-        }
+        // An incident has only the terminal to show a reply.
+        let is_quiet = matches!(input, TerminalInput::Echo(_)) && !self.is_investigating();
+        self.panels.is_terminal_open |= !is_quiet && !self.is_workshop();
+        self.terminal_queue.push(input);
     }
 
     fn set_connection(&mut self, state: ConnectionState) {
@@ -148,7 +149,7 @@ impl Model {
                 self.error.take_if(|error| *error == UiError::Crashed);
             }
             // The trials of a result card form clusters too, which nobody waits for.
-            ConnectionState::Forming(_) if self.is_level() => {}
+            ConnectionState::Forming(_) if self.shows_task() => {}
             ConnectionState::Forming(progress) => self.forming = Some(render(&progress).into()),
             ConnectionState::Disconnected { retry_s } => {
                 self.connection = ConnectionStatus::Disconnected { retry_s }
@@ -217,12 +218,20 @@ impl Model {
                 }
             }
             // Ignore late responses for a lesson that has been closed.
-            ResponseKind::Shown(_) | ResponseKind::Did { .. } if self.lesson.is_none() => {}
+            ResponseKind::Shown(_) | ResponseKind::Did { .. } | ResponseKind::Played { .. }
+                if self.lesson.is_none() => {}
             ResponseKind::Shown(mut shown) => {
                 self.forward_output(&mut shown);
                 self.show(*shown);
             }
             ResponseKind::Did { shown, .. } => self.show(*shown),
+            ResponseKind::Played { lines, shown } => {
+                // The sandbox's terminal follows the lab's log, which has these lines too.
+                if !self.is_sandbox() {
+                    self.tell_terminal(TerminalInput::Echo(lines));
+                }
+                self.show(*shown);
+            }
             ResponseKind::Why(reasons) => self.explain(Explanation::Chain(reasons)),
             ResponseKind::Diagnosis(diagnosis) => self.explain(Explanation::Node(diagnosis)),
             ResponseKind::Refused { hint } => self.error = Some(UiError::Rejected(hint.into())),
@@ -290,7 +299,7 @@ impl Model {
         self.is_rushing &= shown.redis_cli.work.is_some();
         let pauses = match Activity::of(&shown) {
             Activity::Sandbox(_) => shown.is_idle,
-            Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => {
+            Activity::Lesson | Activity::Task(_) | Activity::Incident(_) => {
                 shown.is_present || stops
             }
         };
@@ -365,7 +374,7 @@ fn idle_note(shown: &ViewState) -> String {
         Activity::Sandbox(_) => {
             t!("The clock has stopped, because you did nothing for two minutes.")
         }
-        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => {
+        Activity::Lesson | Activity::Task(_) | Activity::Incident(_) => {
             match matches!(shown.lesson.ask, RunnerRequest::Goal { .. }) {
                 true => t!("Nothing will happen by itself. What is your next step?"),
                 false => t!("Nothing will happen by itself. Stop a node?"),

@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use hashslot_lab::PlayedLine;
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::workshop::Printout;
 
@@ -11,10 +12,10 @@ use hashslot_lesson::workshop::Printout;
 pub enum TerminalInput {
     /// Takes the focus, and connects to this node, if any.
     Connect(Option<u16>),
-    /// Connects to `node`, if any, and runs script lines as if they had been typed.
-    Run { node: Option<u16>, lines: Vec<String> },
+    /// Connects to this node, without taking the focus.
+    Address(u16),
     /// Prints script lines that have run already, with their output.
-    Echo { lines: Vec<String>, printed: Vec<String> },
+    Echo(Vec<PlayedLine>),
     /// Prints output without a script line.
     Print(Vec<String>, Format),
     /// Begins a line with the key that was pressed while the terminal was closed.

@@ -84,7 +84,7 @@ fn the_served_world_keeps_its_mode() {
 
 #[test]
 fn the_terminal_gets_every_request_since_the_last_render_once() {
-    let echo = |line: &str| TerminalInput::Echo { lines: vec![line.to_owned()], printed: vec![] };
+    let echo = |line: &str| TerminalInput::Print(vec![line.to_owned()], Default::default());
     let rendered = Rc::new(Model::default());
     let model = Rc::clone(&rendered)
         .reduce(Action::Terminal(echo("$ add node 7006")))

@@ -16,7 +16,7 @@ pub fn use_reports(class: &Class, model: &Model, client: &LabClient) {
         Activity::Incident(incident) if incident.is_solved() => {
             Place { block: u32::MAX as usize, ..Place::of(key, &shown.lesson) }
         }
-        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) | Activity::Sandbox(_) => {
+        Activity::Lesson | Activity::Task(_) | Activity::Incident(_) | Activity::Sandbox(_) => {
             match shown.turn.as_ref().and_then(|turn| turn.lead.clone()) {
                 Some(lead) => Place { lesson: key.to_string(), ..lead },
                 None => Place::of(key, &shown.lesson),

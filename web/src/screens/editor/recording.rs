@@ -80,7 +80,7 @@ pub fn Recording(props: &Props) -> Html {
         html! {
             <div class="step done">
                 { step_row(&step.line) }
-                <Reply lines={Rc::new(printed)} format={format_of([&step.line])} />
+                <Reply lines={Rc::new(printed)} format={format_of(&step.line)} />
             </div>
         }
     };

@@ -5,23 +5,20 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::format::Gesture;
+use hashslot_lab::menu::{Target, buttons_of_incident};
+use hashslot_lesson::format::Move;
 use hashslot_lesson::incident::{KnownNode, Seen, Surprise};
 use hashslot_message::{Arg, Message, Piece, message};
-use hashslot_sim::step::Step;
 use hashslot_view::RoleOnStage;
 use yew::prelude::*;
 
 use crate::browser::locale::{self, render, t};
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::perform::perform_all;
-use crate::lab::{Lesson, ViewState, moves};
-use crate::widgets::stage::{MenuKind, OpenMenu, duration};
+use crate::lab::{Lesson, ViewState};
+use crate::widgets::stage::{OpenMenu, duration};
 
 /// The age from which a card says how old an observation is.
 const STALE_AFTER: SimDuration = SimDuration::from_secs(10);
-/// The time that the button "Wait" lets pass.
-const WAIT: SimDuration = SimDuration::from_secs(10);
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -32,49 +29,40 @@ pub struct Props {
 #[component]
 pub fn KnownNodes(props: &Props) -> Html {
     let client = use_lab_client();
-    let open = use_state_eq(|| None::<MenuKind>);
+    let open = use_state_eq(|| None::<Target>);
     let Props { shown, lesson } = props;
     let Some(incident) = &shown.incident else { return Html::default() };
     let which = open.filter(|_| !incident.has_ended());
     let on_open = Callback::from(move |which| open.set(which));
     let cards = incident.nodes.iter().map(|node| {
         let port = node.port;
-        let onclick = on_open.reform(move |_| Some(MenuKind::Node(port)));
-        let is_open = which.map(MenuKind::node) == Some(port);
+        let onclick = on_open.reform(move |_| Some(Target::Node(port)));
+        let is_open = which.map(Target::node) == Some(port);
         card(node, hue(node, &incident.nodes), shown.elapsed, is_open, onclick)
     });
     let is_cluster = !lesson.front.cluster.is_standalone;
     html! {
         <section class="stage known-nodes" aria-label={t!("What you have found out")}>
             <div class="known-cards" tabindex="-1">{ for cards }</div>
-            if !incident.has_ended() { { buttons(shown, is_cluster, &client) } }
+            if !incident.has_ended() { { buttons(is_cluster, &client) } }
             if let Some(which) = which {
-                <OpenMenu {which} shown={shown.clone()} {is_cluster} on_open={on_open.clone()} />
+                <OpenMenu {which} shown={shown.clone()} lesson={lesson.clone()} {on_open} />
             }
         </section>
     }
 }
 
 /// Renders the buttons that concern no single node.
-fn buttons(shown: &Rc<ViewState>, is_cluster: bool, client: &LabClient) -> Html {
-    let button = |id: &'static str, label: String, gesture: Gesture| {
-        let (client, shown) = (client.clone(), shown.clone());
-        let onclick = move |_: MouseEvent| moves::play(&client, &shown, moves::on_cluster(gesture));
-        html! { <button {id} type="button" {onclick}>{ label }</button> }
+fn buttons(is_cluster: bool, client: &LabClient) -> Html {
+    let button = |(id, label, what): (&'static str, Message, Move)| {
+        let client = client.clone();
+        let onclick = move |_: MouseEvent| client.play_move(what.clone());
+        html! { <button {id} type="button" {onclick}>{ render(&label) }</button> }
     };
-    let on_wait = {
-        let (client, shown) = (client.clone(), shown.clone());
-        move |_: MouseEvent| perform_all(&client, &shown, vec![Step::Run(WAIT).to_string()])
-    };
-    let wait = t!("Wait {seconds} s", seconds = WAIT.millis() / 1_000);
     html! {
         <p class="cluster-actions">
             <span>{ t!("Click a server. Cards change only when you ask.") }</span>
-            if is_cluster {
-                { button("add-node", t!("Add a server"), Gesture::AddMaster) }
-                { button("balance", t!("Balance the slots"), Gesture::Balance) }
-            }
-            <button id="wait" type="button" onclick={on_wait}>{ wait }</button>
+            { for buttons_of_incident(is_cluster).into_iter().map(button) }
         </p>
     }
 }

@@ -10,20 +10,19 @@ mod known_nodes;
 mod programs;
 mod task;
 
+use hashslot_lesson::format::Move;
 use hashslot_lesson::incident::IncidentRequest;
 use yew::prelude::*;
 
 use crate::lab::RequestKind;
 use crate::lab::client::LabClient;
-use crate::lab::model::{Action, TerminalInput};
 pub use card::IncidentCard;
 pub use known_nodes::KnownNodes;
 
-/// A click handler that enters `line` in the terminal.
+/// A click handler that runs `line`, and shows it in the terminal.
 fn enter(client: &LabClient, line: String) -> Callback<MouseEvent> {
     let client = client.clone();
-    let input = TerminalInput::Run { node: None, lines: vec![line] };
-    Callback::from(move |_| client.dispatch(Action::Terminal(input.clone())))
+    Callback::from(move |_| client.play_move(Move::Typed(line.clone())))
 }
 
 /// A click handler that sends `request` to the lab.

@@ -37,7 +37,7 @@ pub struct SwitchProps {
 /// Renders the component that begins and ends the lab's presentation as the model asks.
 pub fn switch(model: &Model) -> Html {
     let has_turns = match model.activity() {
-        Activity::Lesson | Activity::Level(_) => {
+        Activity::Lesson | Activity::Task(_) => {
             model.lesson.as_ref().is_some_and(|lesson| !lesson.is_workshop())
         }
         Activity::Incident(_) | Activity::Sandbox(_) => false,

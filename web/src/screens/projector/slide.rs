@@ -16,8 +16,8 @@ use crate::lab::course::{Entry, address_for_students};
 use crate::lab::{Lesson, LessonState};
 use crate::screens::class::Poll;
 use crate::widgets::console::transcript::transcript;
-use crate::widgets::exercise::goal::solution;
 use crate::widgets::exercise::moves::words;
+use crate::widgets::exercise::solution::solution;
 use crate::widgets::prose::prose;
 
 /// The values of `data-fit`. 0 is the caption's place, and the others have ever smaller type.

@@ -3,16 +3,17 @@
 
 use std::rc::Rc;
 
+use hashslot_lab::menu::Nodes;
 use hashslot_lab::sandbox::SandboxState;
+use hashslot_lesson::format::{Gesture, Move};
+use hashslot_sim::step::Step;
 use yew::prelude::*;
 
-use super::queue::{Job, use_queue};
+use super::queue::use_queue;
 use super::rules::RuleSwitches;
 use crate::browser::locale::t;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Form, Sheet};
-use crate::lab::nodes::Nodes;
-use crate::lab::perform::{OPEN_SHOP, perform};
 use crate::lab::{RequestKind, ViewState};
 
 /// The fewest nodes of which redis-cli creates a cluster.
@@ -26,8 +27,8 @@ pub struct Props {
 /// The effect of a button.
 #[derive(Clone)]
 enum Click {
-    Run(String),
-    Queue(Callback<Job>, Job),
+    Play(Move),
+    Queue(Callback<Gesture>, Gesture),
     Dispatch(Action),
     Look(RequestKind),
 }
@@ -81,8 +82,8 @@ fn button(client: &LabClient, id: &'static str, text: String, click: Option<Clic
 fn handler(client: &LabClient, click: Option<Click>) -> Callback<MouseEvent> {
     let client = client.clone();
     Callback::from(move |_| match click.clone() {
-        Some(Click::Run(line)) => perform(&client, line),
-        Some(Click::Queue(queue, job)) => queue.emit(job),
+        Some(Click::Play(what)) => client.play_move(what),
+        Some(Click::Queue(queue, gesture)) => queue.emit(gesture),
         Some(Click::Dispatch(action)) => client.dispatch(action),
         Some(Click::Look(request)) => client.look(request),
         None => {}
@@ -115,26 +116,26 @@ fn advice(nodes: Nodes, sandbox: &SandboxState, is_waiting: bool) -> String {
 fn actions(
     shown: &ViewState,
     sandbox: &SandboxState,
-    queue: &Callback<Job>,
+    queue: &Callback<Gesture>,
     client: &LabClient,
 ) -> Html {
     let nodes = Nodes(shown);
     let is_free = shown.redis_cli.work.is_none();
     let has_servers = !nodes.members().is_empty() || !nodes.strangers().is_empty();
     let with_servers = |form| has_servers.then(|| open(form));
-    let queued = |job| Some(Click::Queue(queue.clone(), job));
+    let queued = |gesture| Some(Click::Queue(queue.clone(), gesture));
     let can_create = is_free && nodes.strangers().len() >= CREATE_MIN;
     let has_open_slots = shown.scene.nodes.iter().any(|node| !node.keys.open.is_empty());
     let (id, text, click) = match nodes.owners().is_empty() {
         true => ("create", t!("Create a cluster ..."), can_create.then(|| open(Form::Create))),
         false if has_open_slots && is_free => {
-            ("fix", t!("Run fix (can lose keys)"), nodes.fix().map(Click::Run))
+            ("fix", t!("Run fix (can lose keys)"), nodes.fix().map(Click::Play))
         }
-        false => ("balance", t!("Balance the slots"), queued(Job::Balance)),
+        false => ("balance", t!("Balance the slots"), queued(Gesture::Balance)),
     };
     html! {
         <>
-            { button(client, "add-node", t!("Add a server"), queued(Job::AddServer)) }
+            { button(client, "add-node", t!("Add a server"), queued(Gesture::AddMaster)) }
             if nodes.is_cluster() { { button(client, id, text, click) } }
             { button(client, "write", t!("Write a key ..."), with_servers(Form::Write)) }
             { button(client, "setting", t!("Settings ..."), with_servers(Form::Setting(None))) }
@@ -145,9 +146,9 @@ fn actions(
 
 /// Renders the switch of the workload. The shop on the stage has its numbers.
 fn traffic(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html {
-    let line = if sandbox.has_traffic { "$ workload off" } else { OPEN_SHOP };
-    let can_switch = sandbox.has_traffic || !Nodes(shown).owners().is_empty();
-    let onclick = handler(client, can_switch.then(|| Click::Run(line.to_owned())));
+    let click = Nodes(shown).switch_traffic().map(Click::Play);
+    let can_switch = click.is_some();
+    let onclick = handler(client, click);
     html! {
         <p class="traffic">
             <button id="traffic-switch" type="button" role="switch" {onclick}
@@ -182,7 +183,7 @@ fn status(shown: &ViewState, sandbox: &SandboxState, client: &LabClient) -> Html
             </p>
             { button(client, "rush", t!("Full speed"), Some(Click::Dispatch(Action::Rush))) }
             { button(client, "interrupt", t!("Interrupt"),
-                Some(Click::Run("$ interrupt".to_owned()))) }
+                Some(Click::Play(Move::Step(Step::Interrupt)))) }
         </div>
     }
 }

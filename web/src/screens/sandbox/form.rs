@@ -2,17 +2,16 @@
 
 use std::rc::Rc;
 
-use hashslot_sim::step::Line;
+use hashslot_lab::menu::Nodes;
+use hashslot_lesson::format::Move;
 use web_sys::{HtmlInputElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::questions::{Answers, Choice, Field, FieldKind};
+use super::questions::{self, Answers, Choice, Field, FieldKind, Submission};
 use crate::browser::locale::render;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::{Action, Form};
 use crate::lab::navigation::start_sandbox;
-use crate::lab::nodes::Nodes;
-use crate::lab::perform::perform;
 use crate::lab::{RequestKind, ViewState};
 use crate::widgets::sheet::SheetPanel;
 
@@ -27,19 +26,19 @@ pub fn FormSheet(props: &Props) -> Html {
     let client = use_lab_client();
     let answers = use_state(Answers::new);
     let (form, nodes) = (props.form, Nodes(&props.shown));
-    let fields = form.fields(nodes, &answers);
-    let request = form.request(nodes, &fields);
-    let [title, button, about] = form.texts();
-    let preview = match &request {
-        Ok(RequestKind::Do { line }) => Line::parse(line).ok().map(|line| line.to_string()),
+    let fields = questions::fields(form, nodes, &answers);
+    let submission = questions::submit(form, nodes, &fields);
+    let [title, button, about] = questions::texts(form);
+    let preview = match &submission {
+        Ok(Submission::Play(what @ Move::Lines(_))) => Some(what.to_string()),
         _ => None,
     };
-    let error = request.as_ref().err().map(render);
+    let error = submission.as_ref().err().map(render);
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();
-        match request.clone() {
-            Ok(RequestKind::Do { line }) => perform(&client, line),
-            Ok(open) => start_sandbox(open, &client),
+        match submission.clone() {
+            Ok(Submission::Play(what)) => client.play_move(what),
+            Ok(Submission::Open(start)) => start_sandbox(RequestKind::OpenSandbox(start), &client),
             Err(_) => return,
         }
         client.dispatch(Action::OpenSheet(None));

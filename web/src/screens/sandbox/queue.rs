@@ -6,52 +6,37 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::format::Gesture;
+use hashslot_lab::menu::Nodes;
+use hashslot_lesson::format::{Gesture, Move, Play};
 use yew::prelude::*;
 
+use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::Action;
-use crate::lab::nodes::Nodes;
-use crate::lab::perform::perform_in_turn;
-use crate::lab::{ViewState, moves};
 
 /// The time after the last step for which a job waits that the nodes agree. A broken cluster never
 /// does, and redis-cli then says why.
 const PATIENCE: SimDuration = SimDuration::from_secs(10);
 
-/// A gesture whose lines depend on the cluster at the time when it runs.
-#[derive(Clone, Copy)]
-pub enum Job {
-    AddServer,
-    Balance,
-}
-
-/// Hook: returns the callback that queues a job, and whether one is waiting. Undo, a rewind and a
-/// new sandbox empty the queue.
+/// Hook: returns the callback that queues a gesture as a job, and whether one is waiting. Undo, a
+/// rewind and a new sandbox empty the queue.
 #[hook]
-pub fn use_queue(shown: &Rc<ViewState>) -> (Callback<Job>, bool) {
+pub fn use_queue(shown: &Rc<ViewState>) -> (Callback<Gesture>, bool) {
     let client = use_lab_client();
-    let (jobs, update) = (use_mut_ref(VecDeque::<Job>::new), use_force_update());
+    let (jobs, update) = (use_mut_ref(VecDeque::<Gesture>::new), use_force_update());
     let is_running = use_memo((), |()| Cell::new(false));
     if use_mut_ref(|| shown.elapsed).replace(shown.elapsed) > shown.elapsed {
         jobs.borrow_mut().clear();
     }
     let is_ready = is_ready(shown);
     use_effect({
-        let (jobs, shown, client) = (jobs.clone(), shown.clone(), client.clone());
+        let (jobs, client) = (jobs.clone(), client.clone());
         move || {
             let job = (is_ready && !is_running.get()).then(|| jobs.borrow_mut().pop_front());
-            let gesture = match job.flatten() {
-                Some(Job::AddServer) => Gesture::AddMaster,
-                Some(Job::Balance) => Gesture::Balance,
-                None => return,
-            };
+            let Some(gesture) = job.flatten() else { return };
             is_running.set(true);
-            let on_end = Callback::from(move |()| is_running.set(false));
-            let handle = client.clone();
-            moves::expand(&client, &shown, moves::on_cluster(gesture), move |lines| {
-                perform_in_turn(&handle, lines.into(), on_end);
-            });
+            let what = Move::Gesture(Play::on_cluster(gesture));
+            client.play_move_then(what, move |_| is_running.set(false));
         }
     });
     let is_waiting = !is_ready && !jobs.borrow().is_empty();

@@ -1,5 +1,6 @@
 //! The switches of the rules. Each that is off is a design, which runs beside Redis.
 
+use hashslot_lesson::format::Move;
 use hashslot_message::Message;
 use hashslot_sim::step::Step;
 use hashslot_view::designs::{Designs, RULES, Rule};
@@ -8,7 +9,6 @@ use yew::prelude::*;
 use crate::browser::locale::{render, t};
 use crate::browser::site::is_in_class;
 use crate::lab::client::use_lab_client;
-use crate::lab::perform::perform;
 use crate::lab::route::Route;
 
 #[derive(Properties, PartialEq)]
@@ -22,7 +22,7 @@ pub fn RuleSwitches(&Props { designs }: &Props) -> Html {
     let client = use_lab_client();
     let follow = |designs: Designs| {
         let client = client.clone();
-        move |_: MouseEvent| perform(&client, Step::Design(designs).to_string())
+        move |_: MouseEvent| client.play_move(Move::Step(Step::Design(designs)))
     };
 
     let row = |rule: &Rule| {

@@ -2,21 +2,20 @@
 
 use std::rc::Rc;
 
-use hashslot_lesson::format::{Block, Goal};
+use hashslot_lesson::format::Block;
 use yew::prelude::*;
 
 use super::challenge::ChallengeBlock;
+use super::exercise::ExerciseCard;
 use super::guess::Guess;
 use super::look::LookBlock;
-use super::task::{TaskCard, heading};
 use super::{ColumnProps, Unit, finished};
 use crate::lab::client::use_lab_client;
 use crate::lab::reveal::{Revealed, must_return};
-use crate::lab::{Lesson, LessonState, Pause, RequestKind, RunnerRequest, ViewState};
+use crate::lab::{Lesson, LessonState, Pause, RequestKind, ViewState};
 use crate::screens::class::{Mode, Question, use_mode};
 use crate::screens::incident::IncidentCard;
 use crate::widgets::console::transcript::transcript;
-use crate::widgets::exercise::goal::{Attempt, GoalBlock};
 use crate::widgets::exercise::prediction::Prediction;
 use crate::widgets::exercise::quiz::QuizBlock;
 use crate::widgets::prose::Prose;
@@ -120,6 +119,11 @@ fn BlockView(props: &Props) -> Html {
     let is_vote =
         mode == Some(Mode::Teaching) || mode == Some(Mode::Following) && verdict.is_none();
 
+    let card = |shown: Rc<ViewState>| {
+        let is_trying = revealed.is_trying;
+        html! { <ExerciseCard lesson={lesson.clone()} {index} {shown} {is_trying} /> }
+    };
+
     let block = &lesson.blocks[index];
     let content = match (block, props.shown.clone()) {
         (Block::Prose(prose), _) => html! { <Prose text={prose.text.clone()} /> },
@@ -140,18 +144,13 @@ fn BlockView(props: &Props) -> Html {
             <QuizBlock {index} quiz={quiz.clone()} {verdict} {is_current} {on_do} />
         },
 
-        (Block::Goal(goal), shown) => {
-            let shown = shown.filter(|_| is_current);
-            let attempt = shown.map(|shown| attempt(revealed, &shown));
-            goal_view(goal, heading(lesson, index), verdict, attempt, on_do)
-        }
         (Block::Task(task), Some(shown)) if task.challenge.is_some() => html! {
             <ChallengeBlock unit={unit.clone()} {shown} />
         },
-        (Block::Task(_), Some(shown)) => html! {
-            <TaskCard lesson={lesson.clone()} {index} {shown} />
-        },
+        (Block::Task(_), Some(shown)) => card(shown),
+        (Block::Goal(_), Some(shown)) if is_current && verdict.is_none() => card(shown),
         (Block::Task(task), None) => finished::line(&task.text, verdict.as_ref()),
+        (Block::Goal(goal), _) => finished::goal(lesson, index, goal, verdict, is_current, &on_do),
 
         (Block::Incident(_), shown) => html! {
             if let Some(incident) = shown.and_then(|shown| shown.incident.clone()) {
@@ -163,34 +162,6 @@ fn BlockView(props: &Props) -> Html {
 
     let class = classes!("lesson-block", (index == state.block).then_some("current"));
     html! { <div {class} data-block={index.to_string()}>{ content }</div> }
-}
-
-/// Renders a goal. One that the learner has reached and left is a line, like a finished task.
-fn goal_view(
-    goal: &Goal,
-    heading: String,
-    verdict: Option<RunnerRequest>,
-    attempt: Option<Attempt>,
-    on_do: Callback<RequestKind>,
-) -> Html {
-    match attempt.is_none() && verdict.as_ref().is_some_and(finished::is_success) {
-        true => finished::line(&goal.task, verdict.as_ref()),
-        false => html! { <GoalBlock goal={goal.clone()} {heading} {attempt} {verdict} {on_do} /> },
-    }
-}
-
-fn attempt(revealed: &Revealed, shown: &ViewState) -> Attempt {
-    let state = &revealed.state;
-    Attempt {
-        spent: state.spent,
-        checks: state.checks.clone(),
-        has_begun: revealed.is_on_branch,
-        is_out_of_steps: state.is_out_of_steps,
-        is_dead_end: shown.is_dead_end,
-        note: state.note,
-        near_miss: state.near_miss,
-        is_playing: revealed.is_trying,
-    }
 }
 
 /// Whether clicks on nodes choose between the options of the open prediction.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hashslot_lesson::format::{Block, Quiz, QuizOption};
 use yew::prelude::*;
 
-use super::task::SkipTour;
+use super::exercise::SkipTour;
 use crate::browser::locale::{gap, markup, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::{Lesson, RequestKind, RunnerRequest};

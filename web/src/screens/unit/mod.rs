@@ -11,6 +11,7 @@ mod buttons;
 mod challenge;
 mod controls;
 mod ending;
+mod exercise;
 mod finale;
 mod finished;
 mod focus;
@@ -19,7 +20,6 @@ mod look;
 mod next_action;
 mod replay_offer;
 mod scroll;
-mod task;
 
 use std::rc::Rc;
 use std::sync::Arc;

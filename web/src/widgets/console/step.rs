@@ -2,6 +2,7 @@
 //! nobody takes `kill 7001` for a shell command.
 
 use hashslot_base::SimDuration;
+use hashslot_lab::PlayedLine;
 use hashslot_lesson::readable::{Format, wait_sentence, workload_sentence};
 use hashslot_message::{Arg, Message, message};
 use hashslot_sim::step::{ClientKind, Line, Step};
@@ -83,15 +84,14 @@ pub fn lesson_row(step: &Step, took: Option<SimDuration>) -> Html {
     }
 }
 
-/// The format of what script lines have printed together. Steps of the simulator print nothing.
-pub fn format_of<'a>(lines: impl IntoIterator<Item = &'a String>) -> Format {
-    let is_silent = |line: &Line| {
-        matches!(line, Line::Step(step)
-            if !matches!(step, Step::Command { .. } | Step::RedisCli(_) | Step::Answer(_)))
-    };
-    let printing = lines.into_iter().filter_map(|line| Line::parse(line).ok());
-    let formats = printing.filter(|line| !is_silent(line)).map(|line| Format::of(&line));
-    formats.reduce(|one, other| if one == other { one } else { Format::Plain }).unwrap_or_default()
+/// The format of what a script line prints.
+pub fn format_of(line: &str) -> Format {
+    Line::parse(line).map(|line| Format::of(&line)).unwrap_or_default()
+}
+
+/// A stored line with its output, for the terminal.
+pub fn played(line: &str, printed: &[String]) -> PlayedLine {
+    PlayedLine { text: line.to_owned(), printed: printed.to_vec(), format: format_of(line) }
 }
 
 #[cfg(test)]

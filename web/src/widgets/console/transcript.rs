@@ -77,7 +77,7 @@ struct WideProps {
 fn WideButton(WideProps { step, lines }: &WideProps) -> Html {
     let (client, step, lines) = (use_lab_client(), step.clone(), lines.clone());
     let onclick = move |_: MouseEvent| {
-        let echo = TerminalInput::Echo { lines: vec![step.clone()], printed: lines.to_vec() };
+        let echo = TerminalInput::Echo(vec![super::step::played(&step, &lines)]);
         client.dispatch(Action::WidenTerminal(true));
         client.dispatch(Action::Terminal(echo));
     };

@@ -1,8 +1,8 @@
-//! The checklist of a goal, in the words of the core. A condition on cluster state is drawn as a
-//! small node card.
+//! The checklist of an exercise, in the words of the core. A condition on cluster state is drawn as
+//! a small node card.
 
 use hashslot_base::SimDuration;
-use hashslot_lesson::format::{Comparison, ConditionKind, Goal, GoalCondition};
+use hashslot_lesson::exercise::Row;
 use hashslot_lesson::goal::Check;
 use hashslot_lesson::judge::checklist::Wording;
 use hashslot_message::{Arg, Message, Piece};
@@ -12,13 +12,12 @@ use crate::browser::locale::{self, gap, t};
 use crate::widgets::prose::{inline_md, mention};
 use crate::widgets::stage::duration;
 
-/// Renders the conditions of a goal, each with its state in `checks`.
-pub fn checks(goal: &Goal, checks: &[Check]) -> Html {
-    let item = |(index, wanted): (usize, &GoalCondition)| {
-        let check = checks.get(index).copied().unwrap_or(Check::Open);
-        let (class, sign, spoken) = match check {
+/// Renders the conditions of an exercise, if it lists any.
+pub fn checklist(rows: &[Row]) -> Html {
+    let item = |row: &Row| {
+        let (class, sign, spoken) = match row.check {
             Check::Met => ("met", "\u{2713}", t!("Done:")),
-            _ if check.is_lost() => ("broken", "\u{2717}", t!("Failed:")),
+            check if check.is_lost() => ("broken", "\u{2717}", t!("Failed:")),
             _ => ("open", "", t!("Open:")),
         };
         html! {
@@ -26,48 +25,28 @@ pub fn checks(goal: &Goal, checks: &[Check]) -> Html {
                 <span class="box" aria-hidden="true">{ sign }</span>
                 <div>
                     <span class="unseen">{ spoken }{ " " }</span>
-                    { statement(goal, wanted, check) }
-                    { progress(wanted, check) }
+                    { statement(row) }
+                    if row.must_last > SimDuration::ZERO { { progress(row.must_last, row.check) } }
                 </div>
             </li>
         }
     };
-    html! { <ul class="checks">{ for goal.wanted.iter().enumerate().map(item) }</ul> }
+    html! { if !rows.is_empty() { <ul class="checks">{ for rows.iter().map(item) }</ul> } }
 }
 
-fn statement(goal: &Goal, wanted: &GoalCondition, check: Check) -> Html {
-    let Wording { title, detail, is_card } = Wording::in_goal(goal, wanted, check);
-    let remark = |detail: &Message| {
-        html! { <span class="remark">{ " " }{ with_code(detail) }</span> }
-    };
-    match &wanted.label {
-        // The author's words replace ours. The present value of a count means something only
-        // beside the number that it has to reach.
-        Some(label) => {
-            let shows_bound = match &wanted.what {
-                ConditionKind::Count(count) => states_bound(&label.source, count),
-                _ => false,
-            };
-            let value = detail.as_ref().filter(|_| shows_bound);
-            html! { <><span>{ inline_md(label) }</span>{ for value.map(remark) }</> }
-        }
-        None if is_card => html! {
+fn statement(Row { label, wording, .. }: &Row) -> Html {
+    let Wording { title, detail, is_card } = wording;
+    html! {
+        if *is_card && label.is_none() {
             <span class="target">
-                <b>{ mention::message(&title) }{ gap() }</b>
-                if let Some(row) = &detail { <span>{ mention::message(row) }</span> }
+                <b>{ mention::message(title) }{ gap() }</b>
+                if let Some(row) = detail { <span>{ mention::message(row) }</span> }
             </span>
-        },
-        None => {
-            html! { <><span>{ with_code(&title) }</span>{ for detail.as_ref().map(remark) }</> }
+        } else {
+            <span>{ label.as_ref().map_or_else(|| with_code(title), inline_md) }</span>
+            if let Some(text) = detail { <span class="remark">{ " " }{ with_code(text) }</span> }
         }
     }
-}
-
-/// Whether `label` has a bound of `count` among its words.
-fn states_bound(label: &str, count: &Comparison) -> bool {
-    let numbers = label.split(|sign: char| !sign.is_ascii_digit());
-    let mut numbers = numbers.filter_map(|number| number.parse::<u64>().ok());
-    numbers.any(|number| number == *count.range.start() || number == *count.range.end())
 }
 
 /// Renders a message with its nodes coloured, and its commands and replies as code.
@@ -83,12 +62,8 @@ fn with_code(message: &Message) -> Html {
     message.pieces(locale).into_iter().map(part).collect()
 }
 
-/// Renders how long a state has lasted, if it must last.
-fn progress(wanted: &GoalCondition, check: Check) -> Html {
-    let held = match wanted.what {
-        ConditionKind::State { held, .. } if held > SimDuration::ZERO => held,
-        _ => return Html::default(),
-    };
+/// Renders how long a state has lasted, which must be `held` for this time.
+fn progress(held: SimDuration, check: Check) -> Html {
     let lasted = match check {
         Check::Holding(lasted) | Check::Broken(lasted) => lasted,
         Check::Met => held,

@@ -1,7 +1,7 @@
-//! The cards of exercises: goals, predictions and quizzes.
+//! The cards of predictions and quizzes, and the parts of exercises that several screens show.
 
-mod checklist;
-pub mod goal;
+pub mod checklist;
 pub mod moves;
 pub mod prediction;
 pub mod quiz;
+pub mod solution;

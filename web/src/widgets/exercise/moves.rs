@@ -1,28 +1,20 @@
 //! The words for a learner's moves.
 
+use hashslot_lab::menu::name_of;
 use hashslot_lesson::format::{Gesture, Move, Object, Play};
 use hashslot_message::{Arg, Message, message, plural};
 use yew::prelude::*;
 
-use crate::browser::locale::{plain, t};
+use crate::browser::locale::{plain, render};
 use crate::widgets::prose::mention;
-
-/// The label of a gesture that needs no node.
-pub fn button_label(gesture: Gesture) -> Option<String> {
-    Some(match gesture {
-        Gesture::AddMaster => t!("Add a server"),
-        Gesture::Balance => t!("Balance the slots"),
-        Gesture::Heal => t!("Repair the network"),
-        Gesture::Wait => t!("Wait"),
-        _ => return None,
-    })
-}
 
 /// Renders one move.
 pub fn words(made: &Move) -> Html {
     let label = match made {
-        Move::Gesture(play) => (button_label(play.gesture).map(Html::from))
-            .or_else(|| sentence(play).as_ref().map(mention::message)),
+        Move::Gesture(play) if play.gesture.is_button() => {
+            Some(render(&name_of(play.gesture)).into())
+        }
+        Move::Gesture(play) => sentence(play).as_ref().map(mention::message),
         Move::Press { label, .. } => Some(plain(label).into()),
         _ => None,
     };

@@ -5,13 +5,13 @@
 //! attributes, so the position is set through the CSSOM.
 
 use gloo::utils::{document, window};
+use hashslot_lab::menu::{Effect, Item, Target};
 use hashslot_message::Message;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
 use super::measure::focus;
-use super::menu_items::{Item, MenuAction, MenuKind};
 use crate::browser::locale::render;
 
 #[derive(Properties, PartialEq)]
@@ -21,7 +21,7 @@ pub struct Props {
     pub items: Vec<Item>,
     /// The node beside whose card the menu is placed.
     pub port: u16,
-    pub on_pick: Callback<MenuAction>,
+    pub on_pick: Callback<Effect>,
     pub on_close: Callback<()>,
 }
 
@@ -39,7 +39,7 @@ pub fn Menu(props: &Props) -> Html {
     let close = {
         let (on_pick, on_close, port) = (props.on_pick.clone(), props.on_close.clone(), props.port);
         move |event: MouseEvent| match card_below(&event).filter(|&other| other != port) {
-            Some(other) => on_pick.emit(MenuAction::Open(MenuKind::Node(other))),
+            Some(other) => on_pick.emit(Effect::Open(Target::Node(other))),
             None => on_close.emit(()),
         }
     };
@@ -63,7 +63,7 @@ pub fn Menu(props: &Props) -> Html {
         html! { <div><dt>{ render(name) }</dt><dd>{ render(value) }</dd></div> }
     };
     let item = |item: &Item| {
-        let action = item.action.clone();
+        let action = item.effect.clone();
         let onclick = props.on_pick.reform(move |_: MouseEvent| action.clone());
         let class = classes!(item.is_first.then_some("first"));
         html! {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use hashslot_lab::experiment::RedisSide;
 use hashslot_stage::{
-    LayoutPlan, LevelOverlay, Picture, Snapshot, Sources, StageSetup, visible_messages,
+    LayoutPlan, Picture, Snapshot, Sources, StageSetup, TaskOverlay, visible_messages,
 };
 use yew::prelude::*;
 
@@ -51,10 +51,10 @@ pub fn Mirror(Props { side, original }: &Props) -> Html {
     else {
         return html! { <div class="stage" ref={root} /> };
     };
-    let overlay = LevelOverlay {
+    let overlay = TaskOverlay {
         shows_witnesses: true,
         is_waiting: shown.is_caught_up,
-        ..LevelOverlay::default()
+        ..TaskOverlay::default()
     };
     let staging = (&lesson.front.staging, layers);
     let sources = Sources {

@@ -5,13 +5,9 @@
 mod canvas;
 mod experiment;
 mod fonts;
-mod gesture_items;
-mod goal_items;
-mod incident_items;
 mod markup;
 mod measure;
 mod menu;
-mod menu_items;
 mod menus;
 mod mesh;
 mod mirror;
@@ -22,11 +18,9 @@ mod placement;
 mod projection;
 mod redirects;
 mod repairs;
-mod role_items;
 mod sequence;
 mod slot_borders;
 mod slot_drag;
-mod slot_selection;
 mod sprites;
 mod survival;
 mod targets;
@@ -40,8 +34,8 @@ use std::sync::Arc;
 
 use gloo::utils::window;
 use hashslot_base::{Layer, Layers, SimDuration, Slot};
-use hashslot_lesson::format::Gesture;
-use hashslot_lesson::format::{Block, Framing, LookTarget, Predict};
+use hashslot_lab::menu::Target;
+use hashslot_lesson::format::{Block, Framing, Gesture, LookTarget, Predict};
 pub use hashslot_stage::duration;
 use hashslot_stage::{
     Cover, Layout, LayoutPlan, Picture, RealNode, Snapshot, Sources, StageSetup, visible_messages,
@@ -54,14 +48,13 @@ use crate::browser::locale::{self, t};
 use crate::lab::client::use_lab_client;
 use crate::lab::model::{Activity, Aliases, Pace, Playback, current_goal};
 use crate::lab::polling::live_status;
-use crate::lab::{Lesson, Redirected, ViewState, moves};
+use crate::lab::{Lesson, Redirected, ViewState};
 use crate::widgets::dock::moment;
 use canvas::{Animator, Canvas};
 pub use experiment::{ExperimentPanel, show_redis};
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
 pub use measure::{focus, use_size};
-pub use menu_items::MenuKind;
 pub use menus::OpenMenu;
 use menus::focus_node;
 use mesh::MeshStage;
@@ -113,7 +106,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_projected = props.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
     let is_side = props.shown.as_deref().is_some_and(experiment::has_two_sides);
     let (size, zoom) = projection::of(use_size(&root), is_projected);
-    let open = use_state_eq(|| None::<MenuKind>);
+    let open = use_state_eq(|| None::<Target>);
     let chosen = use_state_eq(|| None::<u16>);
     let is_splitting = use_state_eq(|| false);
     let sky = use_memo((), |()| Animator::default());
@@ -131,7 +124,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let layers = projection::layers(props.layers.unwrap_or(initial), props.shown.as_deref());
     let found = props.shown.as_ref().zip(props.lesson.as_ref());
     let has_machines = layers.has(Layer::Machines);
-    let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_level()) {
+    let has_verdict = match found.filter(|(shown, _)| Activity::of(shown).is_task()) {
         _ if is_projected || is_side => false,
         Some((shown, lesson)) => !is_challenge && survival::is_asked_for(lesson, shown),
         None => has_machines,
@@ -165,8 +158,8 @@ pub fn StagePanel(props: &Props) -> Html {
             let (Hit::Card(port) | Hit::Invitation(port)) = hit;
             chosen.set(Some(port));
             match (hit, offers.as_ref().and_then(|offers| offers.only_move(port))) {
-                (Hit::Invitation(_), Some(play)) => moves::play_in_level(&client, play),
-                _ => open.set(Some(MenuKind::Node(port))),
+                (Hit::Invitation(_), Some(what)) => client.play_move(what.clone()),
+                _ => open.set(Some(Target::Node(port))),
             }
         }
     });
@@ -226,7 +219,7 @@ pub fn StagePanel(props: &Props) -> Html {
     let offers_mesh = can_mesh && (initial.has(Layer::Mesh) || Activity::of(shown).is_sandbox());
     let can_move_slots = offers.as_ref().is_some_and(|offers| offers.can_move_slots)
         || Activity::of(shown).is_sandbox() && !shown.stage.ring.is_empty();
-    // A level offers its own moves, and nothing else.
+    // A task offers its own moves, and nothing else.
     let on_target = offers.is_none().then(|| {
         let open = open.setter();
         Callback::from(move |which| open.set(Some(which)))
@@ -285,9 +278,7 @@ pub fn StagePanel(props: &Props) -> Html {
                 <PlacementPanel shown={shown.clone()} lesson={lesson.clone()} />
             }
             if let Some(which) = *open {
-                <OpenMenu {which} shown={shown.clone()} offers={offers.clone()}
-                    goal={current_goal(lesson, shown).cloned()}
-                    is_cluster={!lesson.front.cluster.is_standalone}
+                <OpenMenu {which} shown={shown.clone()} lesson={lesson.clone()} {last_slot}
                     option={question.and_then(|_| shown.lesson.option_naming(which.node()))}
                     on_open={Callback::from(move |which| open.set(which))} />
             }
@@ -361,7 +352,7 @@ fn start_sprites(
 ) {
     let is_live = live_status(shown).is_some();
     if motion == Playback::Paused && !is_live
-        || Activity::of(shown).is_level()
+        || Activity::of(shown).is_task()
         || prefers_reduced_motion()
     {
         return sky.clear_messages();

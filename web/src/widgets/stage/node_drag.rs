@@ -2,7 +2,8 @@
 
 use std::rc::Rc;
 
-use hashslot_lesson::format::{Gesture, Object};
+use hashslot_lab::menu::Nodes;
+use hashslot_lesson::format::{Gesture, Move, Object, Play};
 use hashslot_message::Arg;
 use hashslot_stage::geometry::{Point, Rect};
 use hashslot_stage::{Font, Layout, TextMeasure};
@@ -14,10 +15,9 @@ use super::markup::{label, rect};
 use super::measure::pointer_in;
 use super::slot_drag::DRAG_MIN;
 use crate::browser::locale::{self, t};
+use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::Activity;
-use crate::lab::nodes::Nodes;
-use crate::lab::{ViewState, moves};
 
 #[derive(Clone, Copy, PartialEq)]
 struct Drag {
@@ -70,11 +70,8 @@ pub fn use_node_drag(root: &NodeRef, inputs: Option<(Rc<ViewState>, Rc<Layout>)>
             };
             drag.set(None);
             if let Some(machine) = ended.machine(&shown, &layout) {
-                moves::play(
-                    &client,
-                    &shown,
-                    moves::on_node(Gesture::Place, ended.node, Object::Machine(machine)),
-                );
+                let play = Play::on_node(Gesture::Place, ended.node, Object::Machine(machine));
+                client.play_move(Move::Gesture(play));
             }
         }
     };

@@ -1,12 +1,11 @@
 //! The properties of a node that its menu lists.
 
 use hashslot_base::SlotRange;
+use hashslot_lab::menu::slot_count;
 use hashslot_message::{Arg, Message, message};
 use hashslot_node::Health;
 use hashslot_stage::flag_name;
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, Stage};
-
-use crate::lab::nodes::slot_count;
 
 /// The properties as pairs of a name and a value.
 pub fn facts(stage: &Stage, node: &NodeOnStage) -> Vec<(Message, Message)> {

@@ -3,7 +3,8 @@
 use std::rc::Rc;
 
 use hashslot_base::{Slot, SlotRange};
-use hashslot_lesson::format::{Gesture, Object, Play};
+use hashslot_lab::menu::Nodes;
+use hashslot_lesson::format::{Gesture, Move, Object, Play};
 use hashslot_message::Arg;
 use hashslot_sim::step::Port;
 use hashslot_stage::geometry::{Point, Rect};
@@ -15,9 +16,8 @@ use super::markup::rect;
 use super::measure::pointer_in;
 use super::slot_drag::{DRAG_MIN, HANDLE_HEIGHT, KEY_STEP, chip, slot_at};
 use crate::browser::locale::{t, tn};
+use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
-use crate::lab::nodes::Nodes;
-use crate::lab::{ViewState, moves};
 
 /// The width in which a border can be grabbed, in pixels.
 const REACH: f64 = 24.0;
@@ -84,7 +84,7 @@ impl Shift {
             true => Object::Slots { target, count },
             false => Object::Range { target, count, first },
         };
-        Some(moves::on_node(Gesture::MoveSlots, self.source, object))
+        Some(Play::on_node(Gesture::MoveSlots, self.source, object))
     }
 }
 
@@ -122,7 +122,7 @@ fn Grip(GripProps { border, shown, layout, root }: &GripProps) -> Html {
         move |place: u16| {
             moved.set(None);
             if let Some(play) = border.shift_to(place).and_then(|shift| shift.play(&shown)) {
-                moves::play(&client, &shown, play);
+                client.play_move(Move::Gesture(play));
             }
         }
     });
@@ -235,7 +235,7 @@ mod tests {
         for (place, is_real) in [(10_900, false), (10_950, true)] {
             let play = border.shift_to(place).unwrap().play(&before).unwrap();
             assert_eq!(matches!(play.object, Object::Slots { .. }), is_real, "{play:?}");
-            let line = hashslot_lesson::format::Move::Gesture(play).to_string();
+            let line = Move::Gesture(play).to_string();
 
             let (after, _) = shown(3, 0, &[&line, "$ run 5s"]);
             let places: Vec<u16> = Border::all(&after).into_iter().map(Border::place).collect();

@@ -7,6 +7,8 @@
 use std::rc::Rc;
 
 use hashslot_base::{SLOT_COUNT, Slot, SlotRange};
+use hashslot_lab::menu::{Nodes, Selection, slot_count};
+use hashslot_lesson::format::Move;
 use hashslot_message::Arg;
 use hashslot_stage::geometry::{Point, Rect};
 use hashslot_stage::{Font, Layout, TextMeasure};
@@ -18,12 +20,10 @@ use super::fonts::BrowserFonts;
 use super::markup::{label, rect};
 use super::measure::pointer_in;
 use super::slot_borders::SlotBorders;
-use super::slot_selection::Selection;
 use crate::browser::locale::{t, tn};
+use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::{Action, Form, Sheet};
-use crate::lab::nodes::{Nodes, slot_count};
-use crate::lab::{ViewState, moves};
 
 /// A shorter drag is a click. In pixels.
 pub const DRAG_MIN: f64 = 8.0;
@@ -120,14 +120,15 @@ pub fn SlotDrag(props: &Props) -> Html {
             let Props { shown, layout, on_select, .. } = &props;
             let Some(ended @ Drag { start, last, .. }) = *drag else { return };
             drag.set(None);
-            let Some(Selection { source, ranges }) = Selection::up_to(shown, last) else { return };
-            let (end, count) = (pointer_in(&root, &event), slot_count(&ranges));
+            let Some(selection) = Selection::up_to(shown, last) else { return };
+            let (source, count) = (selection.source, slot_count(&selection.ranges));
+            let end = pointer_in(&root, &event);
             let is_click = start.distance(end) < DRAG_MIN;
             match target(shown, layout, source, end)
                 .filter(|_| ended.is_lifted(shown) && !is_click)
-                .and_then(|target| moves::move_slots(source, target, count))
+                .and_then(|target| selection.move_to(target))
             {
-                Some(play) => moves::play(&client, shown, play),
+                Some(play) => client.play_move(Move::Gesture(play)),
                 None if shown.level.is_some() => on_select.emit(last),
                 None if is_click => {
                     let form = Form::Move { source, target: None, count: Some(count) };

@@ -2,17 +2,17 @@
 //!
 //! They are no tab stops, since the menu of a node leads to the same items.
 
+use hashslot_lab::menu::Target;
 use hashslot_stage::{Layout, LinkTarget};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::menu_items::MenuKind;
 use crate::lab::ViewState;
 
 /// Renders a wide, invisible line under each link.
-pub fn links(shown: &ViewState, layout: &Layout, on_open: &Callback<MenuKind>) -> Html {
+pub fn links(shown: &ViewState, layout: &Layout, on_open: &Callback<Target>) -> Html {
     let target = |LinkTarget { ends: (one, other), path }| {
-        let onclick = on_open.reform(move |_: MouseEvent| MenuKind::Link(one, other));
+        let onclick = on_open.reform(move |_: MouseEvent| Target::Link(one, other));
         let ports = format!("{one} {other}");
         html! { <path class="link-target" data-link={ports} d={path} {onclick} /> }
     };
@@ -21,7 +21,7 @@ pub fn links(shown: &ViewState, layout: &Layout, on_open: &Callback<MenuKind>) -
 }
 
 /// The menu of the machine or zone whose frame `click` has hit.
-pub fn location_at(click: &MouseEvent, shown: &ViewState) -> Option<MenuKind> {
+pub fn location_at(click: &MouseEvent, shown: &ViewState) -> Option<Target> {
     let frame = click.target_dyn_into::<Element>()?.closest("[data-zone]").ok()??;
     let frame = frame.get_attribute("data-zone")?;
 
@@ -31,5 +31,5 @@ pub fn location_at(click: &MouseEvent, shown: &ViewState) -> Option<MenuKind> {
     let mut locations = shown.scene.locations.iter();
     let inside =
         locations.find(|it| is_named("zone", &it.zone) || is_named("machine", &it.machine));
-    Some(MenuKind::Location(inside?.port))
+    Some(Target::Location(inside?.port))
 }

@@ -8,6 +8,7 @@ use std::rc::Rc;
 
 use gloo::events::{EventListener, EventListenerOptions, EventListenerPhase};
 use gloo::utils::document;
+use hashslot_lab::menu::{groups, partition};
 use hashslot_message::Arg;
 use hashslot_stage::Layout;
 use hashslot_stage::geometry::{Point, px};
@@ -16,7 +17,6 @@ use web_sys::{Element, HtmlInputElement, KeyboardEvent, PointerEvent};
 use yew::prelude::*;
 
 use super::measure::{focus, pointer_in};
-use super::menu_items::partition;
 use crate::browser::dom::is_for_text;
 use crate::browser::locale::t;
 use crate::lab::RequestKind;
@@ -35,7 +35,6 @@ pub struct Props {
 
 /// The minimum length of a drag, in pixels; shorter ones are ignored.
 const DRAG_MIN: f64 = 24.0;
-const STEP_PREFIX: &str = "$ partition ";
 
 /// The two ends of the line while it is drawn.
 type Drag = Option<(Point, Point)>;
@@ -69,11 +68,11 @@ pub fn Tools(props: &Props) -> Html {
     }
     let perform = {
         let (client, toggle, error) = (client.clone(), toggle.clone(), error.setter());
-        Callback::from(move |line: String| {
+        Callback::from(move |groups: String| {
             let (toggle, error) = (toggle.clone(), error.clone());
-            client.run_line(line, move |output| match output.map(|it| it.shown.refusal) {
-                Err(why) | Ok(Some(why)) => error.set(Some(why.into())),
-                Ok(None) => toggle.emit(false),
+            client.play_move_then(partition(&groups), move |refusal| match refusal {
+                Some(why) => error.set(Some(why.into())),
+                None => toggle.emit(false),
             });
         })
     };
@@ -131,7 +130,7 @@ fn form(
         let (text, perform) = (text.clone(), perform.clone());
         Callback::from(move |event: SubmitEvent| {
             event.prevent_default();
-            perform.emit(format!("{STEP_PREFIX}{}", text.trim()));
+            perform.emit((*text).clone());
         })
     };
     html! {
@@ -219,8 +218,8 @@ fn Drawing(props: &DrawingProps) -> Html {
             let Some((from, _)) = drag else { return };
             let to = place_of(&event);
             on_drag.emit(Some((from, to)));
-            if let Some(line) = split_step(from, to, &layout, &ports) {
-                on_text.emit(line.strip_prefix(STEP_PREFIX).unwrap_or(&line).to_owned());
+            if let Some(groups) = groups_along(from, to, &layout, &ports) {
+                on_text.emit(groups);
             }
         })
     };
@@ -233,8 +232,8 @@ fn Drawing(props: &DrawingProps) -> Html {
             let Some((from, to)) = drag.filter(|(from, to)| from.distance(*to) >= DRAG_MIN) else {
                 return;
             };
-            match split_step(from, to, &layout, &ports) {
-                Some(line) => on_draw.emit(line),
+            match groups_along(from, to, &layout, &ports) {
+                Some(groups) => on_draw.emit(groups),
                 None => on_trouble.emit(Some(
                     t!("All nodes are on one side of that line: draw it between them.").into(),
                 )),
@@ -258,15 +257,15 @@ fn Drawing(props: &DrawingProps) -> Html {
     }
 }
 
-/// The step that partitions the nodes along a line; `None` if all are on one side.
-fn split_step(from: Point, to: Point, layout: &Layout, ports: &[u16]) -> Option<String> {
+/// The nodes on either side of a line; `None` if all are on one side.
+fn groups_along(from: Point, to: Point, layout: &Layout, ports: &[u16]) -> Option<String> {
     let is_left =
         |port: &u16| layout.area(*port).is_some_and(|area| area.centre().is_left_of(from, to));
     let placed: Vec<u16> =
         ports.iter().copied().filter(|port| layout.area(*port).is_some()).collect();
     let left: Vec<u16> = placed.iter().copied().filter(is_left).collect();
     let is_parted = from.distance(to) > 1.0 && !left.is_empty() && left.len() < placed.len();
-    is_parted.then(|| partition(&left, &placed))
+    is_parted.then(|| groups(&left, &placed))
 }
 
 #[cfg(test)]
@@ -287,9 +286,9 @@ mod tests {
         let layout = LayoutPlan::of(&snapshot(&shown), &founding, needs, layers).layout(size);
         let x = layout.area(7000).unwrap().right + 5.0;
         let across = (Point::new(x, 10.0), Point::new(x, 600.0));
-        let line = split_step(across.0, across.1, &layout, &shown.ports);
-        assert_eq!(line.as_deref(), Some("$ partition 7000 7003 | 7001 7002 7004 7005"));
+        let line = groups_along(across.0, across.1, &layout, &shown.ports);
+        assert_eq!(line.as_deref(), Some("7000 7003 | 7001 7002 7004 7005"));
         let beside = (Point::new(1.0, 1.0), Point::new(1.0, 600.0));
-        assert_eq!(split_step(beside.0, beside.1, &layout, &shown.ports), None);
+        assert_eq!(groups_along(beside.0, beside.1, &layout, &shown.ports), None);
     }
 }

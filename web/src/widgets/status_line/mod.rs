@@ -1,7 +1,7 @@
 //! The bar below the picture: its one caption, as an ARIA live region, and the buttons for
 //! playback, "Step by step", Why and the terminal.
 
-mod level;
+mod task;
 mod transport;
 
 use std::rc::Rc;
@@ -78,7 +78,7 @@ pub fn StatusLine(props: &Props) -> Html {
             { why }
             <span class="remark">
                 if let Some((shown, level)) = shown.and_then(|it| Some((it, it.level.as_ref()?))) {
-                    { level::remark(shown, level) }
+                    { task::remark(shown, level) }
                 } else if tone == "news" {
                     { for shown.and_then(|shown| pace(shown, props.shows_steps)) }
                 }
@@ -111,7 +111,7 @@ fn caption(props: &Props) -> (&'static str, Html) {
         return ("note", with_code(note));
     }
     if let Some(shown) = shown.filter(|shown| shown.level.is_some() && !props.shows_steps) {
-        return ("news", level::caption(shown).map(|it| mention::words(&it)).unwrap_or_default());
+        return ("news", task::caption(shown).map(|it| mention::words(&it)).unwrap_or_default());
     }
     if let Some(cause) = shown.filter(|_| !props.shows_steps).and_then(cause_of_incident) {
         return ("news", mention::words(&cause));
@@ -148,17 +148,14 @@ fn why_button(props: &Props, client: &LabClient) -> Html {
     let shown = props.shown.as_deref();
     let moment = shown.filter(|it| props.shows_steps && it.scene.moment.is_some());
     let event = moment.and_then(|shown| shown.now.as_ref()).filter(|_| props.covered.is_none());
-    let subject = shown.and_then(|shown| shown.workshop()?.subject).filter(|_| event.is_none());
-
     let question = event.map(RequestKind::about);
-    let question = question.or(subject.map(|node| RequestKind::Diagnose { node }));
-    let (client, is_hidden) = (client.clone(), question.is_none());
-    let onclick = move |_: MouseEvent| {
-        // A workshop prints a reply at once, while the picture is still on its way there.
-        if subject.is_some() {
-            client.look(RequestKind::CatchUp);
-        }
-        question.iter().for_each(|ask| client.look(ask.clone()));
+    let subject = shown.and_then(|shown| shown.workshop()?.subject);
+
+    let (client, is_hidden) = (client.clone(), question.is_none() && subject.is_none());
+    let onclick = move |_: MouseEvent| match (&question, subject) {
+        (Some(question), _) => client.look(question.clone()),
+        (None, Some(node)) => client.diagnose_at_end(node),
+        (None, None) => {}
     };
     html! { <button id="why" type="button" {onclick} hidden={is_hidden}>{ t!("Why?") }</button> }
 }

@@ -1,5 +1,6 @@
 //! The terminal's part in an exercise: when it opens, and to whom its lines go.
 
+use hashslot_lesson::exercise::needs_typing;
 use hashslot_lesson::format::{CommandForm, Goal};
 use yew::prelude::*;
 
@@ -8,7 +9,6 @@ use super::sender::Sender;
 use super::{Props, recipients};
 use crate::browser::media::use_is_narrow;
 use crate::lab::client::LabClient;
-use crate::lab::goal::needs_typing;
 use crate::lab::model::{Action, Activity, current_goal, current_task};
 use crate::lab::progress::has_progress;
 use crate::lab::{RunnerRequest, ViewState};

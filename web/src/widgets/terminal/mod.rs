@@ -22,6 +22,7 @@ use std::sync::Arc;
 
 use gloo::utils::document;
 use hashslot_lab::sandbox::RedisCliState;
+use hashslot_lesson::exercise::named_words;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -30,13 +31,11 @@ use crate::browser::dom::{element, is_in_editor};
 use crate::browser::locale::{self, t};
 use crate::browser::media::use_is_narrow;
 use crate::lab::client::{LabClient, use_lab_client};
-use crate::lab::goal::named_words;
 use crate::lab::model::{Action, Activity, Playback, TerminalInput, TerminalQueue, open_incident};
-use crate::lab::perform::run_until_error;
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Pause, RunnerRequest, ViewState};
 use crate::widgets::clock::Origin;
-use crate::widgets::console::step::format_of;
+use crate::widgets::console::step::played;
 use log::Log;
 use prompt::Prompt;
 use screen::{Screen, ScreenAction};
@@ -86,7 +85,7 @@ pub fn Terminal(props: &Props) -> Html {
     exercise::use_task(props, commands, &screen, &client);
     exercise::use_goal(props, &screen, &client);
     exercise::use_picture_client(props, &screen);
-    use_queue(&props.queue, &screen, &target, &client);
+    use_queue(&props.queue, &screen, &target);
     use_incident_transcript(props, &screen);
     use_sandbox_log(props, &screen);
     workshop::use_focus(props, &field);
@@ -138,7 +137,7 @@ pub fn Terminal(props: &Props) -> Html {
                 usual={screen.sender.prompt(shown)}
                 is_settling={shown.sandbox.as_ref().is_some_and(|sandbox| !sandbox.is_settled)}
                 redis_cli={RedisCliState { work: work(shown), ..shown.redis_cli }} />
-            if !Activity::of(shown).is_level() && (is_past || goal.is_none()) {
+            if !Activity::of(shown).is_task() && (is_past || goal.is_none()) {
                 <p class={classes!("aside", is_past.then_some("past"))}>
                     { effect_note(shown, is_past) }
                 </p>
@@ -171,31 +170,19 @@ pub fn has_focus() -> bool {
 
 /// Hook: carries out the requests in `queue`.
 #[hook]
-fn use_queue(
-    queue: &TerminalQueue,
-    screen: &UseReducerHandle<Screen>,
-    field: &NodeRef,
-    client: &LabClient,
-) {
-    let screen = screen.clone();
-    let field = field.clone();
-    let client = client.clone();
+fn use_queue(queue: &TerminalQueue, screen: &UseReducerHandle<Screen>, field: &NodeRef) {
+    let (screen, field) = (screen.clone(), field.clone());
     use_effect_with(queue.clone(), move |queue| {
         // Later keys may have reached the field already, so the last of these goes in first.
         let (begun, others): (Vec<_>, Vec<_>) =
             queue.take().into_iter().partition(|it| matches!(it, TerminalInput::Begin(_)));
         for input in others.into_iter().chain(begun.into_iter().rev()) {
-            carry_out(input, &screen, &field, &client);
+            carry_out(input, &screen, &field);
         }
     });
 }
 
-fn carry_out(
-    input: TerminalInput,
-    screen: &UseReducerHandle<Screen>,
-    field: &NodeRef,
-    client: &LabClient,
-) {
+fn carry_out(input: TerminalInput, screen: &UseReducerHandle<Screen>, field: &NodeRef) {
     let connect = |node: Option<u16>| {
         node.inspect(|&port| screen.dispatch(ScreenAction::SetSender(Sender::Node(port))));
     };
@@ -205,16 +192,7 @@ fn carry_out(
             connect(node);
             focus(field);
         }
-        TerminalInput::Run { node, lines } => {
-            connect(node);
-            // Each line is printed with its reply, so that the replies stay apart.
-            let screen = screen.dispatcher();
-            let on_output = Callback::from(move |(line, output)| {
-                screen.dispatch(ScreenAction::Echo(line));
-                screen.dispatch(ScreenAction::Response(output));
-            });
-            run_until_error(client, lines.into(), on_output);
-        }
+        TerminalInput::Address(node) => connect(Some(node)),
         TerminalInput::Begin(text) => {
             screen.dispatch(ScreenAction::Prepend(text));
             focus(field);
@@ -223,10 +201,8 @@ fn carry_out(
             screen.dispatch(ScreenAction::Insert(word));
             focus(field);
         }
-        TerminalInput::Echo { lines, printed } => {
-            let format = format_of(&lines);
+        TerminalInput::Echo(lines) => {
             lines.into_iter().for_each(|line| screen.dispatch(ScreenAction::Echo(line)));
-            screen.dispatch(ScreenAction::Print(printed, format));
         }
         TerminalInput::Workshop { output, is_whole } => {
             screen.dispatch(ScreenAction::Workshop { output, is_whole });
@@ -247,8 +223,7 @@ fn use_incident_transcript(props: &Props, screen: &UseReducerHandle<Screen>) {
         screen.dispatch(ScreenAction::ClearLog);
         screen.dispatch(ScreenAction::SetSender(Sender::Follow));
         for typed in &incident.transcript {
-            screen.dispatch(ScreenAction::Echo(typed.line.clone()));
-            screen.dispatch(ScreenAction::Print(typed.printed.clone(), format_of([&typed.line])));
+            screen.dispatch(ScreenAction::Echo(played(&typed.line, &typed.printed)));
         }
     });
 }

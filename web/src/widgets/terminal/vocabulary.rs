@@ -4,14 +4,14 @@
 use std::collections::BTreeSet;
 
 use hashslot_base::quote_arg;
-use hashslot_lesson::format::{CommandForm, Gesture, Move, Recipient};
+use hashslot_lab::menu::Nodes;
+use hashslot_lesson::format::{CommandForm, Gesture, Recipient};
 use hashslot_node::Config;
 use hashslot_view::typing::{command_usage, command_words, with_prefix};
 
 use super::sender::{is_keyword, parts};
 use crate::browser::locale;
 use crate::lab::ViewState;
-use crate::lab::nodes::Nodes;
 
 /// The words that are offered before all others, in this order.
 const COMMON: &str = "GET SET CLUSTER NODES INFO CONFIG ROLE DBSIZE WAIT MIGRATE DEL SLOTS \
@@ -40,8 +40,8 @@ pub struct Vocabulary {
 
 /// The command that the item Ask in a level's menus would send.
 fn question(shown: &ViewState) -> Option<CommandForm> {
-    let is_ask = |what: &Move| matches!(what, Move::Gesture(play) if play.gesture == Gesture::Ask);
-    let offer = shown.level.as_ref()?.offers.iter().find(|offer| is_ask(&offer.what))?;
+    let mut offers = shown.level.as_ref()?.offers.iter();
+    let offer = offers.find(|offer| offer.what.gesture() == Some(Gesture::Ask))?;
     let args = offer.steps.first()?.sent_command()?;
     let words = args.iter().map(|word| vec![quote_arg(word)]).collect();
     Some(CommandForm { to: Recipient::Chosen, words })

@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use hashslot_lab::level::WorkshopState;
 use hashslot_lab::sandbox::RedisCliState;
 use hashslot_lab::shell_line;
+use hashslot_lab::task::WorkshopState;
 use hashslot_lesson::workshop::Prompt as Reader;
 use yew::prelude::*;
 

@@ -41,7 +41,7 @@ pub fn rows(shown: &ViewState, on_move: &Callback<Control>) -> Html {
     let own = match Activity::of(shown) {
         _ if shown.live.is_some() => t!("live"),
         Activity::Sandbox(_) => t!("the first run"),
-        Activity::Lesson | Activity::Level(_) | Activity::Incident(_) => t!("the lesson"),
+        Activity::Lesson | Activity::Task(_) | Activity::Incident(_) => t!("the lesson"),
     };
 
     let on_move = on_move.reform(|control| {

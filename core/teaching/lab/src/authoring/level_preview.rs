@@ -1,11 +1,11 @@
 //! Plays tasks up to the editor's caret, with the requests that a learner would send.
 
 use hashslot_lesson::format::{Block, Challenge, Move, Task, WrittenMove};
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
 
-use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
+use crate::task::LevelRequest;
 use crate::{Viewpoint, Workspace};
 
 impl Workspace {

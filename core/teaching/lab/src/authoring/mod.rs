@@ -31,7 +31,6 @@ use hashslot_sim::redis_cli::Filter;
 use hashslot_sim::step::{Line, Step};
 use serde::{Deserialize, Serialize};
 
-use crate::{Lab, RequestKind, ResponseKind};
 pub use draft::Draft;
 use place::Place;
 pub use place::insertion_line;
@@ -162,12 +161,7 @@ pub fn edit(text: &str, line: usize, action: &Action) -> Result<Edit, String> {
 /// If the text is no lesson; the message is a sentence for the author.
 pub fn link(file: &str, text: &str) -> Result<String, String> {
     parse(text)?;
-    let mut lab = Lab::new();
-    lab.open_text(file, text)?;
-    match lab.dispatch(RequestKind::Link.into())? {
-        ResponseKind::Link { text } => Ok(text),
-        _ => Err("This lesson has no link.".to_owned()),
-    }
+    crate::link_to_text(file, text)?.ok_or_else(|| "This lesson has no link.".to_owned())
 }
 
 const NO_STEPS: &str = "Do something first: click a node, or type a command in the terminal.";

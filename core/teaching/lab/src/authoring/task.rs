@@ -5,7 +5,7 @@
 
 use hashslot_lesson::checks::samples::TASK;
 use hashslot_lesson::format::{Lesson, Measure, Move};
-use hashslot_lesson::level::Offer;
+use hashslot_lesson::task::Offer;
 use hashslot_lesson::{Observation, Player, RunnerRequest};
 use hashslot_sim::redis_cli::{Mode, Subcommand};
 use hashslot_sim::step::{ClientName, Line, Step};
@@ -157,7 +157,7 @@ fn controls(moves: &[Move]) -> Vec<String> {
         let (list, entry) = match what {
             Move::Gesture(play) => (&mut tools, play.gesture.to_string()),
             Move::Step(step) => (&mut rows, command(step).unwrap_or_else(|| button(step))),
-            Move::Press { .. } | Move::Choose { .. } | Move::Broadcast(_) | Move::Typed(_) => {
+            _ => {
                 continue;
             }
         };

@@ -7,7 +7,7 @@ use hashslot_lesson::{LessonState, Pause, RunnerRequest};
 use serde::{Deserialize, Serialize};
 
 use crate::RequestKind;
-use crate::level::LevelRequest;
+use crate::task::LevelRequest;
 
 /// A participant's position in a lesson. It is serialized in the class's journal file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -59,9 +59,12 @@ impl NodeNames {
         Some((&address.host, address.port))
     }
 
-    /// Whether a new node on `port` could be mistaken for a node of the real cluster.
-    pub fn is_taken(&self, port: u16) -> bool {
-        self.find(&port.to_string()).is_some()
+    /// The ports on which a new node could be mistaken for a node of the real cluster.
+    pub fn reserved_ports(&self) -> Vec<u16> {
+        let ports_of = |node: &NamedNode| {
+            [node.name.parse().ok(), node.address.as_ref().map(|address| address.port)]
+        };
+        self.nodes.values().flat_map(ports_of).flatten().collect()
     }
 
     /// The simulator's port of the node that `word` means: by its name, or else by the address or

@@ -9,7 +9,6 @@ use super::{Asking, Content, pages};
 use crate::Workspace;
 use crate::actions::ActionLog;
 use crate::class::Place;
-use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
@@ -236,9 +235,8 @@ impl Deck {
     fn add_solution(&mut self, lesson: &Lesson, block: usize) -> Result<(), Refusal> {
         let unfit = || refusal!("the solution of this task does not work");
         for written in lesson.task(block).iter().flat_map(|task| &task.moves) {
-            let steps = self.driver.player.steps_of(&written.what).ok_or_else(unfit)?;
-            let lines = steps.iter().map(ToString::to_string).collect();
-            self.request(PlayRequest::Level(LevelRequest::Act(lines)))?;
+            let lines = self.driver.lines_of(&written.what, None).map_err(|_| unfit())?;
+            self.driver.play_as_action(&lines)?;
             let sight = self.add_moments(Workspace::stops_of_action);
 
             if self.driver.player.block() != block {

@@ -107,7 +107,7 @@ pub(crate) struct Presentation {
     deck: Deck,
     index: usize,
     furthest: usize,
-    is_trying: bool,
+    pub is_trying: bool,
 }
 
 impl Lab {
@@ -198,9 +198,11 @@ impl Lab {
         Ok(self.with_turn(response))
     }
 
-    fn with_turn(&self, mut response: ResponseKind) -> ResponseKind {
+    pub(super) fn with_turn(&self, mut response: ResponseKind) -> ResponseKind {
         if let Some(presentation) = &self.presentation
-            && let ResponseKind::Shown(shown) | ResponseKind::Did { shown, .. } = &mut response
+            && let ResponseKind::Shown(shown)
+            | ResponseKind::Did { shown, .. }
+            | ResponseKind::Played { shown, .. } = &mut response
         {
             let Presentation { own, deck, index, furthest, is_trying } = presentation;
             let (heading, content) = deck.turn(*index);

@@ -8,15 +8,16 @@ use hashslot_diagnosis::report::RunWithout;
 use hashslot_lesson::format::Move;
 use hashslot_lesson::guide::Edit;
 use hashslot_lesson::incident::IncidentRequest;
+use hashslot_lesson::{Refusal, refusal};
 use hashslot_sim::step::{Line, Step};
 use hashslot_view::mesh::MessageId;
 use hashslot_view::{Direction, EventKinds, Filter, Traffic};
 
-use super::RequestKind;
+use super::{MoveRequest, RequestKind};
 use crate::authoring::AuthorRequest;
-use crate::level::LevelRequest;
 use crate::presentation::PresentRequest;
 use crate::sandbox::Sandbox;
+use crate::task::LevelRequest;
 
 /// Any request. The variants of all groups are described at [`RequestKind`].
 #[derive(Clone, Debug, PartialEq)]
@@ -27,6 +28,7 @@ pub enum LabRequest {
     Served(ServedRequest),
     Author(AuthorRequest),
     Present(PresentRequest),
+    Move(MoveRequest),
     Run(RunRequest),
 }
 
@@ -145,9 +147,21 @@ impl TypedLine {
         TypedLine { parsed: Line::parse(&text), text }
     }
 
+    pub fn of(line: Line) -> TypedLine {
+        TypedLine { text: line.to_string(), parsed: Ok(line) }
+    }
+
     /// The parsed step; `None` if the line is a read-only query or failed to parse.
     pub fn step(&self) -> Option<&Step> {
         if let Ok(Line::Step(step)) = &self.parsed { Some(step) } else { None }
+    }
+
+    /// Like [`TypedLine::step`], where only a step will do.
+    pub fn to_step(&self) -> Result<Step, Refusal> {
+        match self.parsed.clone()? {
+            Line::Step(step) => Ok(step),
+            _ => Err(refusal!("`{line}` is not a step", line = self.text)),
+        }
     }
 }
 
@@ -160,8 +174,7 @@ impl RunRequest {
 
 impl From<Step> for RunRequest {
     fn from(step: Step) -> RunRequest {
-        let line = TypedLine { text: step.to_string(), parsed: Ok(Line::Step(step)) };
-        RunRequest::Play(PlayRequest::Do(line))
+        RunRequest::Play(PlayRequest::Do(TypedLine::of(Line::Step(step))))
     }
 }
 
@@ -178,6 +191,7 @@ impl From<RequestKind> for LabRequest {
             RequestKind::Lessons => LabRequest::Lessons,
             RequestKind::Author(request) => LabRequest::Author(request),
             RequestKind::Present(request) => LabRequest::Present(request),
+            RequestKind::Move(request) => LabRequest::Move(request),
 
             RequestKind::Open { lesson } => open(OpenRequest::Builtin { lesson }),
             RequestKind::OpenText { file, source } => open(OpenRequest::Text { file, source }),

@@ -16,9 +16,9 @@ use hashslot_view::{
 use serde::{Deserialize, Serialize};
 
 use crate::authoring::AuthorRequest;
-use crate::level::LevelRequest;
 use crate::presentation::PresentRequest;
 use crate::sandbox::Sandbox;
+use crate::task::LevelRequest;
 pub(crate) use groups::{
     CursorRequest, Inspection, LabRequest, LessonRequest, OpenRequest, PlayRequest, QueryRequest,
     RunRequest, ServedRequest, TypedLine,
@@ -168,8 +168,8 @@ pub enum RequestKind {
     /// Returns the mesh at the displayed time, with the contents of one message.
     #[doc(hidden)]
     Mesh { opened: Option<MessageId> },
-    /// Returns the script lines of a click or a drag at this moment. `new_node` is the port for a
-    /// node that it adds; `None` for the next free one.
+    /// Returns the script lines that [`RequestKind::Move`] would run, without running them.
+    /// `new_node` is the port for a node that it adds; `None` for the next free one.
     #[doc(hidden)]
     Steps { what: Move, new_node: Option<u16> },
     /// Begins, steps through or ends a presentation of the open lesson.
@@ -177,6 +177,20 @@ pub enum RequestKind {
     Present(PresentRequest),
     /// Saves the lines of a workshop as a bash script for real servers.
     SaveScript,
+    /// Plays a click or a drag, in any activity. The response is `Played`.
+    #[doc(hidden)]
+    Move(MoveRequest),
+}
+
+/// A click or a drag. The lab resolves it into requests about the run, and records only those.
+#[doc(hidden)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct MoveRequest {
+    pub what: Move,
+    /// The ports that a new node must not get, since real nodes have them as names.
+    pub reserved_ports: Vec<u16>,
+    /// Whether the move acts at the end of the run, and not at the displayed time.
+    pub skips_playback: bool,
 }
 
 impl RequestKind {

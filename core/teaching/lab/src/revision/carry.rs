@@ -14,9 +14,9 @@ use hashslot_message::message;
 use super::{corresponding_tasks, is_challenge, wording};
 use crate::actions::{Action, ActionLog};
 use crate::class::chosen_options;
-use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
 use crate::share_link::{self, LinkError, Saved};
+use crate::task::LevelRequest;
 use crate::{Lab, LabResult, Viewpoint, Workspace, nothing_open};
 
 /// The actions that answer or solve tasks, by block.

@@ -11,12 +11,13 @@
 //! other request goes to [`Lab::handle`].
 
 use hashslot_base::{SimDuration, Time};
+use hashslot_lesson::format::Move;
 use hashslot_lesson::reader::{self, Input};
 use hashslot_lesson::transcript::Output;
 use hashslot_lesson::{Player, Refusal, refusal};
 use hashslot_message::{Message, translatable};
 use hashslot_sim::session::Session;
-use hashslot_sim::step::{ClientName, Line, Step};
+use hashslot_sim::step::{ClientName, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::request::{
@@ -26,7 +27,7 @@ use crate::response::LabResult;
 use crate::share_link::LabSource;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
-use crate::workspace::Kind;
+use crate::workspace::{Kind, Played};
 use crate::{Lab, RequestKind, Response, Workspace};
 
 /// The status of a served cluster: its clock and connections.
@@ -115,6 +116,7 @@ impl Lab {
             | LabRequest::Lessons
             | LabRequest::Open(_)
             | LabRequest::Author(_)
+            | LabRequest::Move(_)
             | LabRequest::Present(_) => false,
         }
     }
@@ -125,10 +127,24 @@ impl Lab {
     pub fn steps_for_served(&self, line: &str) -> Option<Vec<Step>> {
         let workspace = self.workspace.as_ref().filter(|workspace| workspace.is_live())?;
         match reader::read(line, None, workspace.player.session().world()).ok()?.input {
-            Input::Line(Line::Step(step)) => Some(vec![step]),
-            Input::Line(Line::Ask(_) | Line::Shell(_)) => None,
-            Input::Move(what) => workspace.steps_of(&what, None).ok(),
+            Input::Line(line) => self.served_steps_of(&Move::Lines(vec![line])),
+            Input::Move(what) => self.served_steps_of(&what),
         }
+    }
+
+    /// Like [`Lab::steps_for_served`], for a click or a drag.
+    #[doc(hidden)]
+    pub fn served_steps_of(&self, what: &Move) -> Option<Vec<Step>> {
+        let workspace = self.workspace.as_ref().filter(|workspace| workspace.is_live())?;
+        workspace.lines_of(what, None).ok()?.iter().map(|line| line.step().cloned()).collect()
+    }
+
+    /// Like [`Lab::served_output`], for a move whose `steps` the served cluster has executed.
+    #[doc(hidden)]
+    pub fn served_move(&mut self, id: u64, steps: &[Step], output: Output) -> Response {
+        let workspace = self.workspace.as_mut().ok_or_else(not_watched);
+        let played = Played::together(steps, output);
+        Response::new(id, workspace.map(|it| it.played(played, &self.viewpoint)), None)
     }
 
     /// Stores a newer snapshot, and displays it unless the watcher is in the past.

@@ -180,6 +180,7 @@ impl Workspace {
             live: None,
             violation: None,
             experiment: None,
+            goal_offers: Vec::new(),
             sandbox: None,
             flights: Vec::new(),
             marks: Vec::new(),

@@ -2,7 +2,7 @@
 //!
 //! | module | requests |
 //! |---|---|
-//! | `typing` | typed lines, which become the requests below |
+//! | `moves`, `typing` | clicks and typed lines, which become the requests below |
 //! | `play` | steps, answers and branches, in an ordinary lesson |
 //! | `navigation`, `playback` | the displayed time |
 //! | `queries` | Why, the lists of the dock, and links |
@@ -13,6 +13,7 @@
 mod goal;
 mod incident;
 mod kind;
+mod moves;
 mod navigation;
 mod play;
 mod playback;
@@ -36,6 +37,7 @@ use crate::share_link::LabSource;
 use crate::view_state::{self, ViewCursor};
 use crate::viewpoint::Viewpoint;
 pub(crate) use kind::Kind;
+pub(crate) use moves::Played;
 
 /// The state of the open lesson or run.
 pub(crate) struct Workspace {
@@ -124,7 +126,7 @@ impl Workspace {
         let past = self.past();
         let response = match self.player.activity() {
             Activity::Incident => return self.handle_in_incident(request, viewpoint),
-            Activity::Task | Activity::Shell => self.execute_in_level(&request, viewpoint)?,
+            Activity::Task | Activity::Shell => self.execute_in_task(&request, viewpoint)?,
             Activity::Lesson => self.execute(&request, viewpoint)?,
         };
         if let RunRequest::Play(request) = request {
@@ -179,8 +181,11 @@ impl Workspace {
         shown.is_dead_end = self.dead_end == Some(self.end_of_branch());
         shown.sequence = Sequence::shown(&self.player, &shown.scene.shards, self.first_ahead());
         self.add_sandbox(&mut shown);
-        self.add_level(&mut shown);
+        self.add_task(&mut shown);
         self.add_experiment(&mut shown);
+        if self.player.is_at_goal() {
+            shown.goal_offers = self.player.offers();
+        }
         if shown.live.is_some() || shown.sandbox.is_some() {
             // Keep only the latest timeline marks: a long-running served cluster has too many.
             keep_last(&mut shown.marks, WATCHED_MARKS_MAX);

@@ -26,7 +26,7 @@ impl Workspace {
             CursorRequest::Seek(elapsed) => self.seek(elapsed),
             CursorRequest::ShowEvent(position) => self.show_event(position),
             CursorRequest::Pass(span) => self.pass(span),
-            CursorRequest::Advance if self.shows_task() => self.advance_in_level(),
+            CursorRequest::Advance if self.shows_task() => self.advance_in_task(),
             CursorRequest::Advance => self.advance(),
             CursorRequest::CatchUp => self.catch_up(),
             CursorRequest::See(by) => {

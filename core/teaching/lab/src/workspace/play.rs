@@ -4,9 +4,9 @@ use hashslot_lesson::{Observation, Refusal, refusal};
 use hashslot_sim::step::{Line, Step};
 
 use super::{Kind, Workspace};
-use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest};
 use crate::response::{LabResult, ResponseKind};
+use crate::task::LevelRequest;
 use crate::viewpoint::Viewpoint;
 
 impl Workspace {

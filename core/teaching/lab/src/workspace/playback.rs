@@ -11,8 +11,8 @@ use hashslot_sim::event::{Event, EventKind};
 use hashslot_view as view;
 
 use crate::Workspace;
-use crate::level::LevelRequest;
 use crate::request::{LessonRequest, PlayRequest};
+use crate::task::LevelRequest;
 use crate::view_state::ViewCursor;
 
 /// The number of frames in which playback shows a node timeout running out.

@@ -10,21 +10,18 @@ use hashslot_view::{self as view, Names, Reason};
 use super::Workspace;
 use crate::request::{Inspection, QueryRequest};
 use crate::response::{LabResult, ResponseKind};
+use crate::view_state;
 use crate::viewpoint::Viewpoint;
-use crate::{share_link, view_state};
 
 impl Workspace {
     pub(super) fn query(&self, request: &QueryRequest, viewpoint: &Viewpoint) -> LabResult {
         match request {
             QueryRequest::Inspect(request) => self.inspect(request, viewpoint),
             QueryRequest::Steps { what, new_node } => {
-                let steps = self.steps_of(what, new_node.and_then(Port::new))?;
-                Ok(ResponseKind::Steps(steps.iter().map(ToString::to_string).collect()))
+                let lines = self.lines_of(what, new_node.and_then(Port::new))?;
+                Ok(ResponseKind::Steps(lines.into_iter().map(|line| line.text).collect()))
             }
-            QueryRequest::Link if self.opened.embedded_bytes() > share_link::EMBEDDED_MAX => {
-                Err(refusal!("this run is too long for a link: share the file that it came from"))
-            }
-            QueryRequest::Link => Ok(ResponseKind::Link { text: share_link::write(&self.saved()) }),
+            QueryRequest::Link => Ok(ResponseKind::Link { text: self.link()? }),
         }
     }
 

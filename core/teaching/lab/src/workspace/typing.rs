@@ -5,18 +5,16 @@
 use hashslot_base::SimDuration;
 use hashslot_lesson::format::Move;
 use hashslot_lesson::guide::Driver;
-use hashslot_lesson::level::Operator;
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::reader::Input;
 use hashslot_lesson::{Activity, Refusal};
 use hashslot_message::Message;
 use hashslot_sim::World;
-use hashslot_sim::step::{Line, Port, Step};
+use hashslot_sim::step::Line;
 
-use super::{Kind, Workspace};
-use crate::level::LevelRequest;
+use super::Workspace;
 use crate::reader::ReadLine;
-use crate::request::{CursorRequest, PlayRequest, RunRequest, TypedLine};
+use crate::request::{PlayRequest, RunRequest, TypedLine};
 use crate::response::{LabResult, ResponseKind, ViewState};
 use crate::viewpoint::Viewpoint;
 
@@ -31,6 +29,8 @@ struct LineDriver<'a> {
     shown: Option<Box<ViewState>>,
     /// The node of the prompt `>` after the last step, which the cursor has yet to reach.
     cli_at: Option<u16>,
+    /// The simulator's reason for rejecting the last step.
+    refusal: Option<String>,
     has_acted: bool,
 }
 
@@ -49,6 +49,7 @@ impl Workspace {
             format: None,
             shown: None,
             cli_at: None,
+            refusal: None,
             has_acted: false,
         };
         let result = match reader.read(&line.text, None, &mut driver) {
@@ -66,25 +67,10 @@ impl Workspace {
         if !edit.is_empty() {
             let request = RunRequest::Play(PlayRequest::Edit(edit));
             driver.workspace.handle(request, driver.viewpoint)?;
-            driver.shown = driver.shown.filter(|shown| shown.refusal.is_some());
+            driver.shown = None;
         }
         driver.workspace.reader = reader;
         driver.into_response(result)
-    }
-
-    /// The steps of a move at this moment. `new_node` is the port for a node that it adds.
-    pub(crate) fn steps_of(
-        &self,
-        what: &Move,
-        new_node: Option<Port>,
-    ) -> Result<Vec<Step>, Refusal> {
-        match self.kind {
-            // Time runs by itself here, so no gesture needs to wait.
-            Kind::Sandbox(_) | Kind::Served(_) => {
-                Operator::of(self.player.session().world()).with_new_node(new_node).steps_of(what)
-            }
-            Kind::Unit | Kind::Recording(_) => self.player.expand(what, new_node),
-        }
     }
 }
 
@@ -102,54 +88,50 @@ impl LineDriver<'_> {
         self.has_acted = true;
         let ResponseKind::Did { printed, shown, cli_at } = response else { return Ok(()) };
         self.cli_at = Some(cli_at);
-        if !printed.is_empty() {
-            let format = format.unwrap_or(shown.output_format);
+        self.collect(printed, format.unwrap_or(shown.output_format));
+        self.refusal.clone_from(&shown.refusal);
+        self.shown = Some(shown);
+        self.refusal.clone().map_or(Ok(()), |hint| Err(Message::verbatim(hint).into()))
+    }
 
+    fn collect(&mut self, printed: Vec<String>, format: Format) {
+        if !printed.is_empty() {
             // One shell line can run several commands, and any of them may print stored values.
             let is_mixed = self.format.is_some_and(|earlier| earlier != format);
             self.format = Some(if is_mixed { Format::Plain } else { format });
         }
         self.printed.extend(printed);
-        let refusal = self.shown.insert(shown).refusal.clone();
-        refusal.map_or(Ok(()), |hint| Err(Message::verbatim(hint).into()))
     }
 
-    /// Plays a gesture as a click does: a level takes its steps as one action.
+    /// Plays a gesture as a click does. Outside a task, each step stands above its output.
     fn play_move(&mut self, what: &Move) -> Result<(), Refusal> {
-        let steps = self.workspace.steps_of(what, None)?;
-        if self.workspace.player.activity().is_on_main_run() {
-            let lines = steps.iter().map(Step::to_string).collect();
-            return self.play(PlayRequest::Level(LevelRequest::Act(lines)));
-        }
+        let is_in_task = self.workspace.player.activity().is_on_main_run();
+        let lines = self.workspace.lines_of(what, None)?;
+        let played = self.workspace.play_lines(lines, self.viewpoint)?;
 
-        for (index, step) in steps.into_iter().enumerate() {
-            // A step leaves the cursor where it was, and the next would fork from there.
-            if index > 0 {
-                self.workspace
-                    .handle(RunRequest::Cursor(CursorRequest::CatchUp), self.viewpoint)?;
-            }
-            self.print(format!("# {step}"));
-            self.run(Line::Step(step))?;
+        for line in played.lines {
+            self.printed.extend((!is_in_task).then(|| format!("# {}", line.text)));
+            self.collect(line.printed, line.format);
         }
+        self.refusal = played.refusal;
         Ok(())
     }
 
     fn into_response(mut self, result: Result<(), Refusal>) -> LabResult {
-        let mut refusal = self.shown.as_ref().and_then(|shown| shown.refusal.clone());
         match result {
             Err(refused) if !self.has_acted => return Err(refused),
             // The steps before the refusal have run, so the page needs the new state.
-            Err(refused) if refusal.is_none() => {
+            Err(refused) if self.refusal.is_none() => {
                 let hint = refused.message().render((self.workspace.locale)());
                 self.printed.push(format!("(refused) {hint}"));
-                (refusal, self.shown) = (Some(hint), None);
+                (self.refusal, self.shown) = (Some(hint), None);
             }
             _ => {}
         }
 
         let mut shown =
             self.shown.unwrap_or_else(|| self.workspace.view_state(self.viewpoint).into());
-        shown.refusal = refusal;
+        shown.refusal = self.refusal;
         shown.output_format = self.format.unwrap_or_default();
         let cli_at = self.cli_at.unwrap_or(shown.cli_at);
         Ok(ResponseKind::Did { printed: self.printed, cli_at, shown })
@@ -166,7 +148,7 @@ impl Driver for LineDriver<'_> {
     }
 
     fn run(&mut self, line: Line) -> Result<(), Refusal> {
-        self.play(PlayRequest::Do(TypedLine { text: line.to_string(), parsed: Ok(line) }))
+        self.play(PlayRequest::Do(TypedLine::of(line)))
     }
 
     fn elapse(&mut self, span: SimDuration) -> Result<(), Refusal> {

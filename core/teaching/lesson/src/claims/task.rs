@@ -5,7 +5,7 @@ use hashslot_sim::step::Step;
 use super::{Claim, PlayedMove, SeparateRun, TaskClaims};
 use crate::format::Task;
 use crate::judge::StepOutcome;
-use crate::level::Action;
+use crate::task::Action;
 use crate::{Player, STEP_GAP};
 
 /// The claims after the solution of the task `block`; `None` if it says nothing about Redis.

@@ -8,8 +8,8 @@ use super::attempt::Attempt;
 use super::validation::{is_reached, reaches_goal};
 use crate::format::{Goal, WrittenMove};
 use crate::judge::StepOutcome;
-use crate::level::Operator;
 use crate::player::LESSON;
+use crate::task::Operator;
 
 /// Whether no rest of any listed way reaches `goal` from the end of the current branch.
 pub(crate) fn is_dead_end(session: &Session, goal: &Goal) -> bool {

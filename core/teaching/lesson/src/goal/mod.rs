@@ -4,10 +4,12 @@ pub(crate) mod attempt;
 mod dead_end;
 mod guidance;
 mod near_miss;
+mod offers;
 pub mod validation;
 mod wait;
 
 pub use attempt::Check;
 pub(crate) use dead_end::is_dead_end;
 pub use near_miss::NearMiss;
+pub(crate) use offers::offers;
 pub use wait::{Trigger, useful_wait};

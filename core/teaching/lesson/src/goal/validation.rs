@@ -16,8 +16,8 @@ use hashslot_sim::step::{Line, Port, Step, VERBS};
 use crate::format::{Block, ConditionKind, Finding, Flaw, Goal, Lesson, StepUse, WrittenMove};
 use crate::goal::attempt::{Attempt, polled_for};
 use crate::judge::{StepOutcome, shortfall};
-use crate::level::Operator;
 use crate::player::LESSON;
+use crate::task::Operator;
 use crate::{Mode, Observation, Player, Refusal, RunnerRequest};
 
 /// The timeout for a goal's state to come about.

@@ -4,7 +4,7 @@ use hashslot_sim::Session;
 
 use super::Player;
 use crate::format::{Challenge, Move, Task, WrittenMove};
-use crate::level::{
+use crate::task::{
     Action, ActionKind, ChallengeRequest, ChallengeState, DayBar, Score, StarState, close_shop,
     evidence, final_plan, moves_in, run_day, run_hidden,
 };

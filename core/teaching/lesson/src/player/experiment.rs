@@ -11,7 +11,7 @@ use hashslot_sim::step::Step;
 use super::{LESSON, Player};
 use crate::format::{Experiment, Finding, Task, TaskCondition, TaskFlaw};
 use crate::judge::scripted::ScriptedRun;
-use crate::level::Action;
+use crate::task::Action;
 
 /// The name of an experiment's branch.
 pub(super) const EXPERIMENT: &str = translatable!("the experiment");

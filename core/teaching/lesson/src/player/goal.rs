@@ -8,7 +8,7 @@ use super::{LESSON, Player, SOLUTION};
 use crate::format::{Block, Goal};
 use crate::goal::attempt::Attempt;
 use crate::goal::is_dead_end;
-use crate::level::Operator;
+use crate::task::Operator;
 use crate::{Observation, Refusal, RunnerRequest, refusal, transcript};
 
 impl Player {

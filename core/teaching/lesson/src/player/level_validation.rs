@@ -7,7 +7,7 @@ use crate::format::{
     Block, Challenge, Finding, Flaw, Move, Task, TaskCondition, TaskFlaw, WrittenMove,
 };
 use crate::judge::shortfall;
-use crate::level::{Score, evidence, has_changed};
+use crate::task::{Score, evidence, has_changed};
 use crate::{Observation, Refusal};
 
 /// The time for which a test waits to see that a task does not finish by itself.

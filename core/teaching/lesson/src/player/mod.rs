@@ -16,7 +16,6 @@ mod goal;
 mod horizon;
 mod in_place;
 mod incident;
-mod level;
 mod level_validation;
 mod moves;
 mod redirect_options;
@@ -24,6 +23,7 @@ mod released;
 mod remedies;
 mod star_trials;
 mod state;
+mod task;
 mod test_mode;
 mod trial;
 mod workshop;
@@ -48,10 +48,10 @@ use crate::{
 pub use activity::Activity;
 use branches::BranchState;
 pub use horizon::Horizon;
-use level::TaskState;
 #[doc(hidden)]
 pub use star_trials::StarCause;
 pub use state::{LessonState, StepRecord};
+use task::TaskState;
 pub(crate) use trial::Trial;
 
 /// The time that passes before each step, so that seeking can reach the state before it.

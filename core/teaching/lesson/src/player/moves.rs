@@ -1,14 +1,15 @@
 //! `Player` methods that list, expand and play moves.
 
 use hashslot_base::SimDuration;
+use hashslot_sim::World;
 use hashslot_sim::step::{Port, Step};
 
 use super::Player;
 use super::activity::Activity;
-use crate::format::{Gesture, Move, Play};
-use crate::level::{Board, ChallengeRequest, Offer, Operator};
+use crate::format::{Gesture, Move};
+use crate::task::{Board, ChallengeRequest, Offer, Operator};
 use crate::workshop::Printout;
-use crate::{Refusal, RunnerRequest, refusal};
+use crate::{Refusal, RunnerRequest, goal, refusal};
 
 /// The time in which the other nodes hear of a new one.
 const JOIN_WAIT: SimDuration = SimDuration::from_secs(5);
@@ -16,12 +17,9 @@ const JOIN_WAIT: SimDuration = SimDuration::from_secs(5);
 #[doc(hidden)]
 impl Player {
     /// The steps of `what` at this moment, in any activity. `new_node` is the port for a node
-    /// that it adds outside a level; `None` for the next free one.
+    /// that it adds outside a task; `None` for the next free one.
     pub fn expand(&self, what: &Move, new_node: Option<Port>) -> Result<Vec<Step>, Refusal> {
-        // The first step at a goal forks from the end of the main run, whatever is displayed.
-        let session = &self.session;
-        let world =
-            if self.is_before_attempt() { session.branch().world() } else { session.world() };
+        let world = self.world_of_move();
         let known = self.open_incident().and(self.incident()).map(|state| state.nodes);
         let operator = match (self.activity(), &known) {
             (Activity::Task | Activity::Shell, _) => {
@@ -33,11 +31,16 @@ impl Player {
         let mut steps = operator.with_new_node(new_node).steps_of(what)?;
 
         // Time stands still here, so the others would not know the node when Balance is pressed.
-        let adds_master = matches!(what, Move::Gesture(Play { gesture: Gesture::AddMaster, .. }));
-        if adds_master && steps.len() > 1 {
+        if what.gesture() == Some(Gesture::AddMaster) && steps.len() > 1 {
             steps.push(Step::Run(JOIN_WAIT));
         }
         Ok(steps)
+    }
+
+    /// The world in which the next move acts.
+    fn world_of_move(&self) -> &World {
+        // The first step at a goal forks from the end of the main run, whatever is displayed.
+        if self.is_before_attempt() { self.session.branch().world() } else { self.session.world() }
     }
 
     /// The current task at the end of the run; an error if no move can be made.
@@ -55,9 +58,12 @@ impl Player {
         Ok(Board { task, world: self.session.branch().world(), met })
     }
 
-    /// The gestures and buttons that the current task offers at the end of the run.
+    /// The gestures and buttons that the current task or goal offers.
     pub fn offers(&self) -> Vec<Offer> {
-        self.board().map(|board| board.offers()).unwrap_or_default()
+        match self.goal() {
+            Some(goal) => goal::offers(goal, self.world_of_move()),
+            None => self.board().map(|board| board.offers()).unwrap_or_default(),
+        }
     }
 
     /// Each move that the controls allow, once: options, offers, and commands to put together.

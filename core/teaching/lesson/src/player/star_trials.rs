@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Player;
 use crate::format::{Decision, Lesson, Move, WrittenMove};
-use crate::level::{DayFault, Score, StarState};
+use crate::task::{DayFault, Score, StarState};
 
 /// The maximum number of simulated events for all trials of one star.
 const EVENTS_MAX: u64 = 600_000;

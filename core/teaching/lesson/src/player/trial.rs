@@ -9,8 +9,8 @@ use crate::format::{Challenge, Goal, Measure, Move, Task};
 use crate::goal::attempt::Attempt;
 use crate::goal::validation::is_reached;
 use crate::judge::{Criterion, StepOutcome};
-use crate::level::{ActionKind, ChallengeRequest, Operator};
 use crate::reader::{self, Input};
+use crate::task::{ActionKind, ChallengeRequest, Operator};
 
 /// The result of a trial.
 #[derive(Default)]

@@ -59,6 +59,16 @@ impl Format {
         }
     }
 
+    /// The format of what `steps` print together. Steps of the simulator print nothing.
+    pub fn of_steps(steps: &[Step]) -> Format {
+        let prints = |step: &&Step| {
+            matches!(step, Step::Command { .. } | Step::RedisCli(_) | Step::Answer(_))
+        };
+        let formats = steps.iter().filter(prints).map(Format::of_step);
+        let common = formats.reduce(|one, other| if one == other { one } else { Format::Plain });
+        common.unwrap_or_default()
+    }
+
     fn of_call(call: &CliCall) -> Format {
         let Ok(options) = call.options() else { return Format::Plain };
         let data = if options.is_raw { Format::Raw } else { Format::Plain };

@@ -52,7 +52,7 @@ impl Footer {
             LayoutOptions { has_clients: true, .. } => 70.0,
             _ => 0.0,
         };
-        let cards = match (options.is_level, is_narrow) {
+        let cards = match (options.has_tasks, is_narrow) {
             _ if options.is_pair => 130.0,
             (true, true) => 230.0,
             (true, false) => 290.0,
@@ -86,7 +86,7 @@ impl Bands {
         let height = height - footer.stream - footer.phases;
         let is_shop_alone = options.other_clients == 0 && !options.has_network;
         let shop_height_min = if is_shop_alone { SOLE_SHOP_HEIGHT_MIN } else { EXTRAS_HEIGHT_MIN };
-        options.has_shop &= options.is_level || height >= shop_height_min;
+        options.has_shop &= options.has_tasks || height >= shop_height_min;
         options.has_clients &=
             !options.has_shop || options.other_clients > 0 || options.has_network;
         let space = Space { options, is_narrow, height, depth: plan.columns.depth() };
@@ -101,7 +101,7 @@ impl Bands {
             false if options.has_clients => (slack * 0.3).floor(),
             false => 0.0,
         };
-        let top = match (is_narrow, options.is_level) {
+        let top = match (is_narrow, options.has_tasks) {
             (true, _) if options.is_observed => 24.0,
             (true, _) => 6.0,
             (false, true) => space.eased(10.0, 22.0),
@@ -138,7 +138,7 @@ impl Space {
     fn metrics(&self, column_width: f64) -> Metrics {
         let Space { options, is_narrow, height, depth } = *self;
         let is_spacious = |width: f64, head: f64, card: f64| {
-            options.is_level && column_width >= width && height >= head + card * depth as f64
+            options.has_tasks && column_width >= width && height >= head + card * depth as f64
         };
         match height {
             _ if is_narrow && is_spacious(120.0, 200.0, 100.0) => Metrics::TOUCH,
@@ -156,7 +156,7 @@ impl Space {
     /// The areas of the shop and of the clients, which begin at the line `top`.
     fn head(&self, mut top: Rect, metrics: Metrics) -> (Option<Rect>, Rect) {
         let options = self.options;
-        if self.is_narrow && !options.is_level {
+        if self.is_narrow && !options.has_tasks {
             // Leave space for the layers button in the corner.
             top.right -= 40.0;
         }
@@ -221,7 +221,7 @@ impl Space {
         if self.options.is_side && !self.options.has_bar {
             return rest;
         }
-        let has_room = self.options.is_level && self.height >= 310.0 + 40.0 * self.depth as f64;
+        let has_room = self.options.has_tasks && self.height >= 310.0 + 40.0 * self.depth as f64;
         let least = if self.is_narrow && !has_room { 12.0 } else { 26.0 };
         Rect { top: rest.top + self.eased(least, 48.0), ..rest }
     }

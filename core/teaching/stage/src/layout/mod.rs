@@ -153,7 +153,7 @@ impl Layout {
         let bands = Bands::of(plan, size, 0.0);
         let layout = Layout::within(&bands, plan, size);
         let slack = bands.nodes.bottom - layout.floor;
-        if !plan.options.is_level || slack <= 0.0 {
+        if !plan.options.has_tasks || slack <= 0.0 {
             return layout;
         }
 
@@ -206,7 +206,7 @@ impl Layout {
         let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
         self.gutter =
             if options.is_pair { room.width() * PAIR_GUTTER } else { gutter.min(60.0) }.round();
-        let widest = if options.is_level { LEVEL_CARD_WIDTH_MAX } else { CARD_WIDTHS.1 };
+        let widest = if options.has_tasks { LEVEL_CARD_WIDTH_MAX } else { CARD_WIDTHS.1 };
         let width = ((room.width() - self.gutter * (count - 1.0)) / count).min(widest).floor();
         let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;
         let narrowest = if options.is_observed { OBSERVED_CARD_WIDTH_MIN } else { CARD_WIDTHS.0 };
@@ -214,7 +214,7 @@ impl Layout {
             return false;
         }
         let rows = ((spare - metrics.padding * depth as f64) / metrics.pitch).max(0.0) as usize;
-        let (even, most) = match options.is_level {
+        let (even, most) = match options.has_tasks {
             true if options.has_keys => (rows / depth, MASTER_ROWS_MAX),
             true => (rows / depth, REPLICA_ROWS_MAX),
             false => (rows * 9 / 10 / depth, MASTER_ROWS_MAX),
@@ -375,7 +375,7 @@ mod tests {
     #[test]
     fn a_low_side_gives_up_its_bar_for_the_rows_of_its_cards() {
         let mut plan = plan(3, 2).for_side();
-        plan.options.is_level = true;
+        plan.options.has_tasks = true;
         for width in [350.0, 704.0] {
             let side = |height| plan.layout(Size { width, height });
             assert!(side(282.0).has_rows());

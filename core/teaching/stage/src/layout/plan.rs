@@ -22,7 +22,7 @@ pub struct LessonNeeds {
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
     /// Whether the lesson has tasks, whose picture has larger cards.
-    pub is_level: bool,
+    pub has_tasks: bool,
     /// Whether the run will have customers or a workload.
     pub has_shop: bool,
     /// Whether a level lets the learner stop a node, and so shows the phases of a failover.
@@ -57,7 +57,7 @@ impl LessonNeeds {
             has_client_rows: lab_steps(lesson).any(makes_client),
             has_outer_network: lab_steps(lesson).any(is_outer),
             has_caches: lesson.source.contains("CLIENT TRACKING"),
-            is_level: lesson.has_tasks(),
+            has_tasks: lesson.has_tasks(),
             has_shop: lab_steps(lesson)
                 .any(|step| matches!(step, Step::Shop(_) | Step::Workload { .. })),
         }
@@ -87,7 +87,7 @@ impl StageSetup {
         needs.has_stream &= !is_challenge;
         // A level always shows the arrows of a vote.
         let layers = named.unwrap_or_else(|| lesson.layers()).iter();
-        let layers = layers.chain(needs.is_level.then_some(Layer::Messages)).collect();
+        let layers = layers.chain(needs.has_tasks.then_some(Layer::Messages)).collect();
         let founding = challenge.and_then(|found| found.cluster.as_ref());
         StageSetup { layers, needs, founding: founding.unwrap_or(&lesson.front.cluster).clone() }
     }
@@ -122,7 +122,7 @@ pub(super) struct LayoutOptions {
     pub other_clients: usize,
     /// Whether cards list their keys, and so can use many rows.
     pub has_keys: bool,
-    pub is_level: bool,
+    pub has_tasks: bool,
     /// Whether the nodes are real. Their names and addresses need wider cards than ports do.
     pub is_observed: bool,
     /// Whether a band below the nodes has the phases of a failover.
@@ -183,7 +183,7 @@ impl LayoutPlan {
             has_shop: layers.has(Layer::Shop) && (needs.has_shop || scene.shop.is_some()),
             other_clients: scene.clients.iter().filter(has_card).count(),
             has_keys: layers.has(Layer::Keys),
-            is_level: needs.is_level,
+            has_tasks: needs.has_tasks,
             is_observed: false,
             is_side: false,
             has_network,

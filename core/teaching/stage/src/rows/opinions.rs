@@ -7,7 +7,7 @@ use hashslot_view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_view::{NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, owner_in};
 
 use super::{Row, Tone, node_count, node_name, suspicions, time, verbatim};
-use crate::{Density, LevelOverlay, Sources};
+use crate::{Density, Sources, TaskOverlay};
 
 /// The label for a peer's health: the Redis flag, such as PFAIL, or a plain word if there is no
 /// flag.
@@ -66,7 +66,7 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     }
     let is_hidden = sources.cover.is_some_and(|cover| cover.hides_health);
     if node.health == Health::Fail && !node.slots.is_empty() && !is_hidden {
-        let is_news = |level: &LevelOverlay| successor.is_none() || level.shows_witnesses;
+        let is_news = |level: &TaskOverlay| successor.is_none() || level.shows_witnesses;
         let rank = if sources.level.is_some_and(is_news) { 1 } else { 7 };
         rows.push(refusal(rank));
     }

@@ -1,6 +1,6 @@
 //! The small charts of a win: the customers of this day, beside those of the learner's first try.
 
-use hashslot_lesson::level::DayBar;
+use hashslot_lesson::task::DayBar;
 use yew::prelude::*;
 
 use crate::browser::locale::{t, tn};

@@ -8,9 +8,9 @@ mod star_cause;
 
 use std::rc::Rc;
 
-use hashslot_lab::level::LevelState;
+use hashslot_lab::task::LevelState;
 use hashslot_lesson::format::{Block, Challenge, Task};
-use hashslot_lesson::level::{ChallengeRequest, ChallengeState};
+use hashslot_lesson::task::{ChallengeRequest, ChallengeState};
 use yew::prelude::*;
 
 use super::buttons::{Buttons, use_buttons};
@@ -77,7 +77,7 @@ struct ChallengeView<'a> {
 
 #[component]
 pub fn ChallengeBlock(Props { unit, shown }: &Props) -> Html {
-    let buttons = &use_buttons();
+    let buttons = &use_buttons(None);
     let lesson = &unit.lesson;
     let Some((block, task, challenge)) = lesson.challenge() else { return Html::default() };
     let begin = |id, label| buttons.challenge(id, label, ChallengeRequest::Begin);
@@ -86,7 +86,7 @@ pub fn ChallengeBlock(Props { unit, shown }: &Props) -> Html {
         return html! {
             <p class="buttons" id="tour-end">
                 { begin("begin", t!("Start the challenge \u{2192}")).primary() }
-                if shown.lesson.can_undo { { buttons.undo(true) } }
+                if shown.lesson.can_undo { { buttons.undo(true).html() } }
             </p>
         };
     };

@@ -1,14 +1,17 @@
 //! The card of a challenge: its goal, its three stars, and the learner's choices.
 
 use hashslot_base::quote_arg;
-use hashslot_lab::level::LevelRequest;
-use hashslot_lesson::format::{Decision, Measure};
-use hashslot_lesson::level::{ChallengeRequest, StarState};
+use hashslot_lab::menu::name_of;
+use hashslot_lab::task::LevelRequest;
+use hashslot_lesson::exercise::Exercise;
+use hashslot_lesson::format::{Decision, Gesture, Measure};
+use hashslot_lesson::task::{ChallengeRequest, StarState};
 use yew::prelude::*;
 
 use super::{ChallengeView, plan};
-use crate::browser::locale::{gap, markup, t, tn};
-use crate::screens::unit::controls::{Controls, menu_label};
+use crate::browser::locale::{gap, markup, render, t, tn};
+use crate::lab::RequestKind;
+use crate::screens::unit::controls::Controls;
 use crate::widgets::prose::{inline_md, prose};
 use crate::widgets::stars;
 
@@ -42,14 +45,14 @@ impl ChallengeView<'_> {
                     if self.is_prepared() {
                         { finish("open-shop", t!("Open the shop")).enabled(is_open).primary() }
                     }
-                    { buttons.undo(state.can_undo && is_open) }
-                    { buttons.hint(task) }
+                    { buttons.undo(state.can_undo && is_open).html() }
+                    { buttons.hint(&task.hints) }
                     if !self.is_prepared() {
                         { finish("finish", t!("I am done")).enabled(is_open && has_moves).html() }
                     }
                     if let Some(text) = self.moves_left() { <b class="moves-left">{ text }</b> }
                 </p>
-                { buttons.advice(task, level.note) }
+                { buttons.advice(&Exercise::of_task(task, level.note, &[])) }
                 { plan::list(t!("Your moves"), &state.plan) }
                 if !self.is_prepared() && is_open {
                     { plan::list(t!("Your last try"), &state.previous) }
@@ -103,7 +106,7 @@ impl ChallengeView<'_> {
                 <label>
                     <input type="radio" name={decision.name.clone()} value={option.to_string()}
                         checked={self.state.chosen.get(choice) == Some(&option)}
-                        onchange={self.buttons.sender::<Event>(request)} />
+                        onchange={self.buttons.sender::<Event>(RequestKind::Level(request))} />
                     <span>{ inline_md(&written.label) }</span>
                 </label>
             }
@@ -133,8 +136,9 @@ impl ChallengeView<'_> {
 
     /// Renders the moves that are in the servers' menus, which no button in the column shows.
     fn moves_on_servers(&self) -> Html {
-        let labels = self.task.tools.iter().filter_map(|tool| menu_label(tool.gesture));
-        let labels: Vec<String> = labels.collect();
+        let gestures = self.task.tools.iter().map(|tool| tool.gesture);
+        let in_menu = gestures.filter(|&it| !it.is_button() && it != Gesture::Ask);
+        let labels = Vec::from_iter(in_menu.map(|it| render(&name_of(it))));
         let moves = html! { <b>{ labels.join(" \u{b7} ") }</b> };
         html! {
             if !labels.is_empty() {

@@ -1,6 +1,7 @@
 //! The result of a challenge: its stars, the cause of a missed one, and the way to another try.
 
-use hashslot_lesson::level::{ChallengeRequest, Score, StarState};
+use hashslot_lesson::exercise::Exercise;
+use hashslot_lesson::task::{ChallengeRequest, Score, StarState};
 use yew::prelude::*;
 
 use super::plan_card::Look;
@@ -66,10 +67,10 @@ impl ChallengeView<'_> {
                     </p>
                 } else {
                     <p class="buttons level-buttons">
-                        { retry.primary() }{ buttons.hint(task) }
+                        { retry.primary() }{ buttons.hint(&task.hints) }
                         if score.stars > 0 { { ending::next(unit, false) } }
                     </p>
-                    { buttons.advice(task, None) }
+                    { buttons.advice(&Exercise::of_task(task, None, &[])) }
                     { plan::list(t!("Your moves"), &state.plan) }
                     if score.stars == 0 { <p class="aside">{ self.skip() }</p> }
                     { closing }

@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use hashslot_base::SimDuration;
+use hashslot_lab::PlayedLine;
 use hashslot_lab::sandbox::LogEntry;
 use hashslot_lab::shell_line;
 use hashslot_lesson::readable::Format;
@@ -88,7 +89,7 @@ pub enum ScreenAction {
     /// prompt to echo.
     Enter(String),
     /// A whole script line was run without being typed.
-    Echo(String),
+    Echo(PlayedLine),
     /// The built-in `help` was entered. Holds the prompt and the topic.
     Help(String, String),
     /// The entered line has a syntax error. Holds the prompt and the error.
@@ -180,7 +181,10 @@ impl Reducible for Screen {
                 screen.enter(prompt);
                 screen.is_waiting = true;
             }
-            ScreenAction::Echo(line) => screen.echo_step(&line),
+            ScreenAction::Echo(PlayedLine { text, printed, format }) => {
+                screen.echo_step(&text);
+                screen.print(&printed, format);
+            }
             ScreenAction::Help(prompt, name) => {
                 screen.enter(prompt);
                 let is_own = screen.is_workshop && name.is_empty();
@@ -283,7 +287,7 @@ impl Screen {
             let command = command.map(|command| format!("# {command}"));
             let gap = (entry.omitted > 0).then(|| "\u{2026}".to_owned());
             command.into_iter().chain(gap).for_each(|line| self.push_note(line));
-            self.print(&entry.printed, format_of([&entry.step]));
+            self.print(&entry.printed, format_of(&entry.step));
         }
         self.last_step = log.last().map(|entry| entry.elapsed);
     }

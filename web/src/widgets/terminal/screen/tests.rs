@@ -48,7 +48,8 @@ fn a_line_to_a_paused_node_gets_a_hint() {
 
     let line = "7003> PING".to_owned();
     let output = Printed::of(&ask(RequestKind::Do { line: line.clone() }));
-    let actions = [ScreenAction::Echo(line), ScreenAction::Response(output)];
+    let echo = ScreenAction::Echo(crate::widgets::console::step::played(&line, &[]));
+    let actions = [echo, ScreenAction::Response(output)];
     let screen = actions.into_iter().fold(Rc::default(), after);
     assert!(texts(&screen)[2].starts_with("(hint) This node does not answer."));
 }

@@ -8,8 +8,8 @@ use hashslot_sim::step::{ClientName, Port, Step};
 use super::{Attack, lines_of, what_happened};
 use crate::format::{Gesture, Move, Object, Play};
 use crate::judge::StepOutcome;
-use crate::level::Operator;
 use crate::player::Trial;
+use crate::task::Operator;
 
 /// Rewrites one step of a solution; `None` leaves it as it is.
 type Form = fn(&Step, &World) -> Option<String>;

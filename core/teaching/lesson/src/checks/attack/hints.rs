@@ -6,8 +6,8 @@ use hashslot_sim::step::{ClientName, Line, Step, Verb};
 
 use crate::format::diagnostic::Diagnostics;
 use crate::format::{Block, Inline, Markdown, Node, incident_refusal, is_command_name};
-use crate::level::Board;
 use crate::reader::{self, Addressee, Input};
+use crate::task::Board;
 use crate::{Player, Refusal};
 
 /// Checks the hints of `block`, the exercise at which `player` stands.

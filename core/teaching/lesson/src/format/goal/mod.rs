@@ -220,7 +220,7 @@ impl Goal {
         let price = |written: &WrittenMove| match &written.what {
             Move::Step(step) => u32::from(is_priced(step)),
             Move::Gesture(play) => play.gesture.price(),
-            Move::Press { .. } | Move::Choose { .. } | Move::Broadcast(_) | Move::Typed(_) => 0,
+            _ => 0,
         };
         moves.iter().map(price).sum()
     }

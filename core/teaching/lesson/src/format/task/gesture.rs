@@ -10,6 +10,10 @@ use serde::{Deserialize, Serialize};
 use crate::format::Tool;
 
 /// A UI action that the learner performs on the cluster diagram.
+///
+/// A new gesture needs its name and the steps that it covers in this file, its operands in
+/// `moves.rs`, its steps in `task/operator.rs`, and the rule for offering it in `task/offers.rs`.
+/// Its words are in the lab's `menu/gestures.rs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Gesture {
@@ -59,7 +63,8 @@ pub enum Gesture {
 
 impl Gesture {
     /// Whether the gesture acts on no particular node or machine.
-    pub(crate) fn is_button(self) -> bool {
+    #[doc(hidden)]
+    pub fn is_button(self) -> bool {
         matches!(self, Gesture::AddMaster | Gesture::Balance | Gesture::Heal | Gesture::Wait)
     }
 

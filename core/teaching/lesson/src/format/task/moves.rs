@@ -1,4 +1,4 @@
-//! Moves: what a learner does in a level, as a line of `solution:` writes it.
+//! Moves: what a learner does, by a click or as a line of `solution:`.
 
 use std::fmt;
 
@@ -27,8 +27,10 @@ pub enum Move {
     Broadcast(Step),
     /// A typed step.
     Step(Step),
-    /// A line for the terminal of a workshop, as it is typed.
+    /// A line for the terminal, as it is typed.
     Typed(String),
+    /// The steps or queries of a menu item that has no gesture. A lesson file cannot write this.
+    Lines(Vec<Line>),
 }
 
 /// A move with its 1-based line number.
@@ -111,6 +113,11 @@ impl Move {
         play.map(Move::Gesture).ok_or_else(|| needs(format!("{gesture}{}", operands(gesture))))
     }
 
+    /// The gesture of this move, if it is one.
+    pub fn gesture(&self) -> Option<Gesture> {
+        if let Move::Gesture(play) = self { Some(play.gesture) } else { None }
+    }
+
     /// Whether `text` begins with the name of a gesture, `press` or `choose`.
     pub(crate) fn is_named_in(text: &str) -> bool {
         let mut names = spellings().map(|(name, _)| name).chain(["press", "choose"]);
@@ -147,17 +154,21 @@ fn operands(gesture: Gesture) -> &'static str {
 }
 
 impl Play {
+    /// A gesture that concerns no single node.
+    pub fn on_cluster(gesture: Gesture) -> Play {
+        Play { gesture, node: None, object: Object::None }
+    }
+
+    /// A gesture on the node at `port`.
+    pub fn on_node(gesture: Gesture, port: u16, object: Object) -> Play {
+        Play { gesture, node: Port::new(port), object }
+    }
+
     fn parse(gesture: Gesture, operands: &str) -> Option<Play> {
         use Gesture::*;
         let words: Vec<&str> = operands.split_whitespace().collect();
         let object = match (gesture, &words[..]) {
-            _ if gesture.is_button() => {
-                return words.is_empty().then_some(Play {
-                    gesture,
-                    node: None,
-                    object: Object::None,
-                });
-            }
+            _ if gesture.is_button() => return words.is_empty().then(|| Play::on_cluster(gesture)),
             (PowerOff | PowerOn, &[name]) => {
                 return Some(Play { gesture, node: None, object: Object::Machine(name.into()) });
             }
@@ -205,6 +216,9 @@ impl fmt::Display for Move {
             Move::Choose { name, option } => write!(f, "choose {name} {}", option + 1),
             Move::Broadcast(step) | Move::Step(step) => write!(f, "{step}"),
             Move::Typed(line) => f.write_str(line),
+            Move::Lines(lines) => {
+                f.write_str(&Vec::from_iter(lines.iter().map(Line::to_string)).join("; "))
+            }
         }
     }
 }

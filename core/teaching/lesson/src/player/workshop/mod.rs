@@ -14,8 +14,8 @@ use super::{Activity, Player};
 use crate::format::{Move, Task, is_free_step};
 use crate::guide::{Guide, Played, Recorder};
 use crate::judge::moved_keys;
-use crate::level::{Action, ActionKind, REST_MIN, time_to_settle};
 use crate::readable::Format;
+use crate::task::{Action, ActionKind, REST_MIN, time_to_settle};
 use crate::workshop::{self, Entry, Printout, Prompt, Recording, Typed, WorkshopRequest};
 use crate::{Observation, Refusal, RunnerRequest, STEP_GAP, refusal};
 

@@ -4,8 +4,8 @@ use hashslot_message::{Message, message};
 use hashslot_sim::step::Step;
 
 use super::output_of;
-use crate::level::{Action, ActionKind};
-use crate::player::level::Snapshot;
+use crate::player::task::Snapshot;
+use crate::task::{Action, ActionKind};
 use crate::workshop::{Entry, Printout, Prompt, WorkshopRequest};
 use crate::{Mode, Player, Refusal, refusal};
 

@@ -10,7 +10,7 @@ use crate::Player;
 use crate::format::TaskCondition;
 use crate::guide::Guide;
 use crate::judge::checklist::{Wording, of_count};
-use crate::level::{ActionKind, evidence};
+use crate::task::{ActionKind, evidence};
 use crate::workshop::{Check, Printout, Prompt, WorkshopRequest};
 
 impl Player {

@@ -26,7 +26,7 @@ use hashslot_sim::{Level, Session, Trace, World};
 
 use crate::guide::{Played, has_succeeded};
 use crate::judge::StepOutcome;
-use crate::level::time_to_settle;
+use crate::task::time_to_settle;
 use part::{Call, Part};
 use roles::{Expectation, Scope};
 use words::{comment, is_about_address, prompt_line, quoted, word};

@@ -2,12 +2,15 @@
 //! reaches from the master's first slot to a chosen one.
 
 use hashslot_base::{SLOT_COUNT, Slot, SlotRange};
+use hashslot_lesson::format::{Gesture, Object, Play};
+use hashslot_sim::step::Port;
 use hashslot_view::owner_in;
 
-use crate::lab::ViewState;
-use crate::lab::nodes::{Nodes, slot_count};
+use super::{Nodes, slot_count};
+use crate::ViewState;
 
 /// The lowest slots of a master.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Selection {
     pub source: u16,
     pub ranges: Vec<SlotRange>,
@@ -32,6 +35,12 @@ impl Selection {
         let count = share.min(slot_count(&source.slots) / 2).max(1);
         let mut slots = source.slots.iter().flat_map(|run| run.first.number()..=run.last.number());
         Slot::new(slots.nth(count as usize - 1)?.into())
+    }
+
+    /// The gesture that gives these slots to `target`.
+    pub fn move_to(&self, target: u16) -> Option<Play> {
+        let slots = Object::Slots { target: Port::new(target)?, count: slot_count(&self.ranges) };
+        Some(Play::on_node(Gesture::MoveSlots, self.source, slots))
     }
 
     pub fn contains(&self, slot: Slot) -> bool {

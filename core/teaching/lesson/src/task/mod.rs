@@ -1,11 +1,11 @@
-//! Levels: lessons whose tasks the learner does on the lesson's main run.
+//! Tasks: the exercises of chapters, levels and workshops, which act on the lesson's main run.
 //!
-//! An *action* is one gesture or one typed step. After it, time passes until the cluster is at rest
-//! (`rest`), and the task's conditions are evaluated. So a level has no clock of its
-//! own, and plays the same on the page, in the terminal and in tests. `solved`
-//! converts a level into an ordinary lesson, which can be replayed on real servers.
+//! An *action* is one move or one typed step. The [`Operator`] builds the steps of a move. After
+//! them, time passes until the cluster is at rest (`rest`), and the task's conditions are
+//! evaluated. So a task has no clock of its own, and plays the same on the page, in the terminal
+//! and in tests. `solved` replaces the tasks by their solutions, for a replay on real servers.
 //!
-//! The tasks are the level's *tour*. Its *challenge* is one more task, on a session of its own.
+//! A *challenge* is one more task, on a session of its own. The tasks before it are the *tour*.
 //! After the learner's moves (`offers`, `rules`), a `day` is played and gets a `score`.
 
 mod challenge;

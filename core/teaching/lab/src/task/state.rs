@@ -4,7 +4,7 @@ use hashslot_base::{SimDuration, Slot, Time, quote_arg, slot_of_key};
 use hashslot_lesson::LESSON;
 use hashslot_lesson::format::{Block, Gesture, Move, Task, reply_in};
 use hashslot_lesson::judge::StepOutcome;
-use hashslot_lesson::level::{Action, ChallengeState, Offer};
+use hashslot_lesson::task::{Action, ChallengeState, Offer};
 use hashslot_message::{Message, binary_fields};
 use hashslot_sim::World;
 use hashslot_sim::step::Step;
@@ -130,7 +130,7 @@ impl Workspace {
     }
 
     /// Adds the state of the tasks to `shown`, while the picture is theirs.
-    pub(crate) fn add_level(&mut self, shown: &mut ViewState) {
+    pub(crate) fn add_task(&mut self, shown: &mut ViewState) {
         if !self.shows_task() {
             return;
         }

@@ -1,17 +1,18 @@
-//! The displayed nodes, and the commands that the sandbox's forms put together for them.
-//!
-//! A click or a drag only names its move, and the lab builds the steps.
+//! The displayed nodes by their roles, and the moves that forms and buttons make of them.
 
 use std::collections::BTreeSet;
 use std::net::{Ipv4Addr, SocketAddrV4};
 
-use hashslot_base::{Slot, SlotRange, push_quoted};
-use hashslot_lesson::level::gesture_lines::{self, manage};
+use hashslot_base::{SlotRange, push_quoted};
+use hashslot_lesson::format::Move;
+use hashslot_lesson::task::gesture_lines::{self, manage};
 use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
-use super::ViewState;
-use crate::browser::locale;
+use super::move_of;
+use crate::ViewState;
 
+/// The step that lets customers come.
+pub const OPEN_SHOP: &str = "$ workload 50/s";
 /// The port of a first node.
 const FIRST_PORT: u16 = 7000;
 
@@ -74,13 +75,13 @@ impl<'a> Nodes<'a> {
     }
 
     /// The line that sends `command` to one node.
-    pub fn send(self, node: u16, command: &str) -> String {
+    pub(super) fn send(self, node: u16, command: &str) -> String {
         format!("$ redis-cli {} {command}", self.server(node))
     }
 
-    /// The line that starts an empty node, and that node's address.
-    pub fn start(self) -> (String, SocketAddrV4) {
-        gesture_lines::start(self.free_port(), self.0.ports.iter().map(|&port| self.address(port)))
+    /// The line that starts an empty node.
+    pub(super) fn start(self, node: u16) -> String {
+        gesture_lines::start(node, self.0.ports.iter().map(|&port| self.address(port))).0
     }
 
     /// The address of a member, through which redis-cli finds the cluster.
@@ -88,33 +89,23 @@ impl<'a> Nodes<'a> {
         self.owners().into_iter().chain(self.members()).next().map(|port| self.address(port))
     }
 
-    pub fn create(self, replicas: &str) -> String {
+    pub fn create(self, replicas: &str) -> Move {
         let nodes: Vec<String> =
             self.strangers().into_iter().map(|port| self.address(port).to_string()).collect();
-        manage(&format!("create {} --cluster-replicas {replicas} --cluster-yes", nodes.join(" ")))
+        let nodes = nodes.join(" ");
+        move_of(manage(&format!("create {nodes} --cluster-replicas {replicas} --cluster-yes")))
     }
 
-    pub fn join(self, node: u16) -> Option<String> {
+    pub(super) fn join(self, node: u16) -> Option<String> {
         Some(gesture_lines::join(self.seed()?, self.address(node), None))
     }
 
-    /// The port for a new node.
-    pub fn free_port(self) -> u16 {
+    /// The port for a new node, which is none of the `reserved` ones.
+    pub(crate) fn free_port(self, reserved: &[u16]) -> u16 {
         let next = self.0.ports.last().map_or(FIRST_PORT, |last| last.saturating_add(1));
         let first = self.0.sandbox.as_ref().map_or(next, |sandbox| sandbox.free_port);
-
-        // In a copy, a port that is free in the simulator can be the name of a real node.
-        let names = locale::node_names();
-        let is_free = |port: &u16| !names.is_taken(*port) && !self.0.ports.contains(port);
+        let is_free = |port: &u16| !reserved.contains(port) && !self.0.ports.contains(port);
         (first..u16::MAX).find(is_free).unwrap_or(first)
-    }
-
-    /// Sets a slot to IMPORTING and MIGRATING.
-    pub fn open_slot(self, slot: Slot, source: u16, target: u16) -> Vec<String> {
-        vec![
-            format!("{target}> CLUSTER SETSLOT {slot} IMPORTING <id {source}>"),
-            format!("{source}> CLUSTER SETSLOT {slot} MIGRATING <id {target}>"),
-        ]
     }
 
     /// The names of the machines, sorted.
@@ -129,20 +120,28 @@ impl<'a> Nodes<'a> {
     }
 
     /// Reads a key from one node, without following a redirect.
-    pub fn ask(self, node: u16, key: &str) -> String {
-        self.send(node, &format!("GET {}", quoted(key)))
+    pub fn ask(self, node: u16, key: &str) -> Move {
+        move_of(self.send(node, &format!("GET {}", quoted(key))))
     }
 
     /// Moves the lowest `count` slots of `source`.
-    pub fn reshard(self, source: &str, target: &str, count: &str) -> Option<String> {
-        Some(gesture_lines::reshard(self.seed()?, source, target, count))
+    pub fn reshard(self, source: &str, target: &str, count: u16) -> Option<Move> {
+        Some(move_of(gesture_lines::reshard(self.seed()?, source, target, count)))
     }
 
-    pub fn fix(self) -> Option<String> {
-        Some(manage(&format!("fix {} <<< \"yes\\nyes\\nyes\"", self.seed()?)))
+    pub fn fix(self) -> Option<Move> {
+        Some(move_of(manage(&format!("fix {} <<< \"yes\\nyes\\nyes\"", self.seed()?))))
     }
 
-    pub fn write(self, key: &str, value: &str) -> Option<String> {
+    /// Turns the sandbox's customers on or off. They need a master with slots.
+    pub fn switch_traffic(self) -> Option<Move> {
+        match self.0.sandbox.as_ref()?.has_traffic {
+            true => Some(move_of("$ workload off".to_owned())),
+            false => self.owners().first().map(|_| move_of(OPEN_SHOP.to_owned())),
+        }
+    }
+
+    pub fn write(self, key: &str, value: &str) -> Option<Move> {
         let replicated = |port: &u16| {
             self.running().any(|node| node.role == RoleOnStage::Replica { of: Some(*port) })
         };
@@ -150,21 +149,17 @@ impl<'a> Nodes<'a> {
         let node = masters.iter().copied().find(replicated).or(masters.first().copied());
         let node = node.or(self.strangers().first().copied())?;
         let follow = if self.is_cluster() { " -c" } else { "" };
-        Some(format!(
-            "$ redis-cli{follow} {} SET {} {}",
-            self.server(node),
-            quoted(key),
-            quoted(value)
-        ))
+        let (server, key, value) = (self.server(node), quoted(key), quoted(value));
+        Some(move_of(format!("$ redis-cli{follow} {server} SET {key} {value}")))
     }
 
     /// Changes a setting of `node`, or else of every member of the cluster.
-    pub fn configure(self, node: Option<u16>, name: &str, value: &str) -> Option<String> {
+    pub fn configure(self, node: Option<u16>, name: &str, value: &str) -> Option<Move> {
         let command = format!("CONFIG SET {} {}", quoted(name), quoted(value));
-        match node {
-            Some(node) => Some(self.send(node, &command)),
-            None => Some(manage(&format!("call {} {command}", self.seed()?))),
-        }
+        Some(move_of(match node {
+            Some(node) => self.send(node, &command),
+            None => manage(&format!("call {} {command}", self.seed()?)),
+        }))
     }
 }
 

@@ -7,7 +7,7 @@ use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{MachineStep, Step};
 use hashslot_store::Flags;
 
-use super::gesture_lines::SHUTDOWN_WAIT;
+use super::operator::SHUTDOWN_WAIT;
 use super::roles::Roles;
 use super::{Action, ActionKind, Board};
 use crate::format::{Gesture, is_free_step};

@@ -2,8 +2,8 @@
 //! They use no term that the levels do not teach.
 
 use hashslot_base::SLOT_COUNT;
-use hashslot_lab::level::{LevelState, Ran};
-use hashslot_lesson::format::{Gesture, Move};
+use hashslot_lab::task::{LevelState, Ran};
+use hashslot_lesson::format::Gesture;
 use hashslot_message::Arg;
 use hashslot_stage::{dotted_slots, failover_sentence};
 use hashslot_view::owner_in;
@@ -81,9 +81,7 @@ pub fn caption(shown: &ViewState) -> Option<String> {
 }
 
 fn can_move_slots(level: &LevelState) -> bool {
-    level.offers.iter().any(
-        |offer| matches!(&offer.what, Move::Gesture(play) if play.gesture == Gesture::MoveSlots),
-    )
+    level.offers.iter().any(|offer| offer.what.gesture() == Some(Gesture::MoveSlots))
 }
 
 /// Explains the dots to a learner who chooses slots by them. The task's text cannot do that,

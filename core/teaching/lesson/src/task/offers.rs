@@ -81,7 +81,7 @@ impl Board<'_> {
                 let control = self.task.controls.iter().find(|control| control.label == *label)?;
                 Some(control.steps_with(text))
             }
-            Move::Choose { .. } | Move::Typed(_) => None,
+            Move::Choose { .. } | Move::Typed(_) | Move::Lines(_) => None,
             Move::Gesture(wanted) => {
                 let is_offered = self.plays().iter().any(|(_, play)| is_like(wanted, play));
                 self.steps_of_play(wanted).filter(|_| is_offered)
@@ -96,7 +96,7 @@ impl Board<'_> {
                 let question = self.task.question(&self.met)?;
                 Some(vec![Step::command(ClientName::Node(play.node?), question)])
             }
-            _ => Operator::in_level(self.world).steps_of(&Move::Gesture(play.clone())).ok(),
+            _ => Operator::in_task(self.world).steps_of(&Move::Gesture(play.clone())).ok(),
         }
     }
 
@@ -139,8 +139,7 @@ impl Board<'_> {
         let gesture = tool.gesture;
         if gesture.is_button() {
             let is_useful = gesture != Gesture::Heal || self.roles().cuts().next().is_some();
-            let play = Play { gesture, node: None, object: Object::None };
-            return Vec::from_iter(is_useful.then_some((None, play)));
+            return Vec::from_iter(is_useful.then_some((None, Play::on_cluster(gesture))));
         }
 
         let is_of_machine = matches!(gesture, Gesture::PowerOff | Gesture::PowerOn);
@@ -215,7 +214,7 @@ impl Board<'_> {
 
     /// Only a challenge lets the learner hand a slot over before its keys.
     fn of_open_slot(&self, gesture: Gesture, port: Port, node: &Node) -> Vec<Object> {
-        let Some((slot, _)) = Operator::in_level(self.world).migration_of(port) else {
+        let Some((slot, _)) = Operator::in_task(self.world).migration_of(port) else {
             return Vec::new();
         };
         let keys = node.keyspace().keys_in_slot(slot, u64::MAX);

@@ -1,4 +1,6 @@
-//! Game levels (lessons made of tasks): the learner's requests, and the current task's state.
+//! Tasks and challenges: the learner's requests, and the current task's state.
+//!
+//! The types have `Level` in their released names, but serve the tasks of every kind of unit.
 
 mod caption;
 mod playback;

@@ -5,17 +5,20 @@
 
 use std::net::SocketAddrV4;
 
-use hashslot_base::{Slot, quote_arg};
+use hashslot_base::{SimDuration, Slot, quote_arg};
 use hashslot_node::{Open, Opinion};
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Level, Trace, World};
 use hashslot_view::{RoleOnStage, is_stranger};
 
-use super::gesture_lines::{self, SHUTDOWN_WAIT};
+use super::gesture_lines::{self, manage};
 use super::roles::Roles;
 use crate::format::{Gesture, Move, Object, Play};
 use crate::incident::{Contact, KnownNode, Surprise};
 use crate::{Refusal, refusal};
+
+/// The time allowed for a node to exit on SIGTERM. A master first waits for its replicas' offsets.
+pub(super) const SHUTDOWN_WAIT: SimDuration = SimDuration::from_millis(500);
 
 /// Builds the steps of moves in one world.
 #[derive(Clone, Copy)]
@@ -29,8 +32,8 @@ pub struct Operator<'a> {
 #[derive(Clone, Copy)]
 enum Setting<'a> {
     Free,
-    /// A level has a fixed set of machines, so a new node must run on one of them.
-    Level,
+    /// A task has a fixed set of machines, so a new node must run on one of them.
+    Task,
     /// The steps may depend only on what the learner has found out about these nodes.
     Incident(&'a [KnownNode]),
 }
@@ -41,8 +44,8 @@ impl<'a> Operator<'a> {
         Operator { world, setting: Setting::Free, new_node: None }
     }
 
-    pub(crate) fn in_level(world: &'a World) -> Operator<'a> {
-        Operator { setting: Setting::Level, ..Operator::of(world) }
+    pub(crate) fn in_task(world: &'a World) -> Operator<'a> {
+        Operator { setting: Setting::Task, ..Operator::of(world) }
     }
 
     pub(crate) fn in_incident(world: &'a World, known: &'a [KnownNode]) -> Operator<'a> {
@@ -59,7 +62,7 @@ impl<'a> Operator<'a> {
     ///
     /// # Errors
     ///
-    /// If the move belongs to a level's task, or makes no sense in this cluster.
+    /// If the move belongs to a task, or makes no sense in this cluster.
     pub fn steps_of(self, what: &Move) -> Result<Vec<Step>, Refusal> {
         let name = what.to_string();
         let play = match what {
@@ -94,7 +97,9 @@ impl<'a> Operator<'a> {
             (FailOver, Some(node), _) => return Some(self.fail_over(node)),
             (HandOver, Some(source), _) => {
                 let (slot, target) = self.migration_of(source)?;
-                return Some(gesture_lines::hand_over(slot, source.number(), target.number()));
+                // The target must learn it first.
+                let line = |node| format!("{node}> CLUSTER SETSLOT {slot} NODE <id {target}>");
+                return Some(vec![line(target), line(source)]);
             }
 
             (Stop, Some(node), _) => format!("$ kill {node}"),
@@ -110,17 +115,24 @@ impl<'a> Operator<'a> {
             }
 
             (Replicate, Some(node), &Object::Master(master)) => self.replicate(node, master)?,
-            (Remove, Some(node), _) => gesture_lines::remove(self.seed(Some(node))?, node.number()),
+            (Remove, Some(node), _) => {
+                manage(&format!("del-node {} <id {node}>", self.seed(Some(node))?))
+            }
 
-            (Balance, ..) => gesture_lines::rebalance(self.seed(None)?),
-            (Drain, Some(node), _) => gesture_lines::drain(self.seed(Some(node))?, node.number()),
+            (Balance, ..) => {
+                manage(&format!("rebalance {} --cluster-use-empty-masters", self.seed(None)?))
+            }
+            (Drain, Some(node), _) => {
+                let seed = self.seed(Some(node))?;
+                manage(&format!("rebalance {seed} --cluster-weight <id {node}>=0"))
+            }
             (MoveKey, Some(source), key) => self.move_key(source, key)?,
             (MoveSlots, Some(source), &Object::Slots { target, count }) => {
                 gesture_lines::reshard(self.seed(None)?, source, target, count)
             }
             (MoveSlots, Some(source), &Object::Range { target, count, first }) => {
                 let reshard = gesture_lines::reshard(self.seed(None)?, source, target, count);
-                gesture_lines::from_slot(&reshard, first)
+                format!("{reshard} --sim-first-slot {first}")
             }
             _ => return None,
         };
@@ -167,7 +179,7 @@ impl<'a> Operator<'a> {
         let (start, address) = gesture_lines::start(node.number(), addresses);
         let mut lines = vec![start];
 
-        if matches!(self.setting, Setting::Level) {
+        if matches!(self.setting, Setting::Task) {
             let beside = master.and_then(|master| self.world.placement().machine_of(master));
             let machine = beside.or(roles.machines().pop_first());
             lines.extend(machine.map(|machine| format!("$ place {node} on {}", machine.as_str())));
@@ -175,7 +187,9 @@ impl<'a> Operator<'a> {
 
         // `redis-cli --cluster add-node` asks every member, and waits minutes for a dead machine.
         if let Some(master) = master.filter(|_| self.knows_of_failed_node()) {
-            lines.extend(gesture_lines::meet_and_replicate(node, master, roles.address(master)?));
+            let address = roles.address(master)?;
+            lines.push(format!("{node}> CLUSTER MEET {} {}", address.ip(), address.port()));
+            lines.push(format!("{node}> CLUSTER REPLICATE <id {master}>"));
             return Some(lines);
         }
 
@@ -233,19 +247,21 @@ impl<'a> Operator<'a> {
                 quote_arg(self.world.node(source)?.keyspace().keys_in_slot(slot, u64::MAX).last()?)
             }
         };
-        Some(gesture_lines::move_key(&key, source.number(), self.roles().address(target)?))
+        let target = self.roles().address(target)?;
+        Some(format!("{source}> MIGRATE {} {} {key} 0 5000", target.ip(), target.port()))
     }
 
     /// Puts a node on a machine. One that runs on another is shut down, and started there.
     fn place(self, node: Port, machine: &str) -> Vec<String> {
         let has_process = self.roles().live().any(|(port, _)| port == node);
-        let must_restart = has_process && self.world.placement().machine_of(node).is_some();
-        let mut lines = gesture_lines::place(node.number(), machine, must_restart);
-
-        if must_restart && self.shuts_down_slowly(node) {
-            lines[0] = format!("$ kill {node}");
+        let place = format!("$ place {node} on {machine}");
+        if !has_process || self.world.placement().machine_of(node).is_none() {
+            return vec![place];
         }
-        lines
+
+        let verb = if self.shuts_down_slowly(node) { "kill" } else { "terminate" };
+        let (stop, start) = (format!("$ {verb} {node}"), format!("$ restart {node}"));
+        vec![stop, format!("$ run {SHUTDOWN_WAIT}"), place, start]
     }
 
     /// Whether `node` would still have a process when the gesture's time after SIGTERM is up. A

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use hashslot_base::{SimDuration, Time};
 use hashslot_lesson::STEP_GAP;
-use hashslot_lesson::level::{Action, ActionKind};
+use hashslot_lesson::task::{Action, ActionKind};
 use hashslot_node::Fact;
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::Step;
@@ -143,7 +143,7 @@ impl Workspace {
     }
 
     /// Shows the next frame or beat, whichever comes first.
-    pub(crate) fn advance_in_level(&mut self) {
+    pub(crate) fn advance_in_task(&mut self) {
         self.index_milestones();
         let Some(clip) = self.clip() else { return self.show_present() };
         let (now, until) = (self.cursor.at, self.until());

@@ -1,13 +1,13 @@
 //! The lab's requests at a task or a challenge.
 
-use hashslot_lesson::level::ChallengeRequest;
+use hashslot_lesson::task::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
 use hashslot_lesson::{Activity, Observation, Player, Refusal, RunnerRequest, refusal};
-use hashslot_sim::step::{Line, Step};
+use hashslot_sim::step::Step;
 use serde::{Deserialize, Serialize};
 
 use crate::Workspace;
-use crate::request::{LessonRequest, PlayRequest, RunRequest};
+use crate::request::{LessonRequest, PlayRequest, RunRequest, TypedLine};
 use crate::response::LabResult;
 use crate::viewpoint::Viewpoint;
 
@@ -16,7 +16,7 @@ use crate::viewpoint::Viewpoint;
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum LevelRequest {
-    /// Runs the script lines of one UI action, such as a click or a drag.
+    /// Runs script lines as one action. A link stores a click or a drag in this form.
     Act(Vec<String>),
     /// Undoes the learner's last action.
     Undo,
@@ -32,7 +32,7 @@ pub enum LevelRequest {
 
 impl Workspace {
     /// Handles a request while the learner acts on the main run.
-    pub(crate) fn execute_in_level(
+    pub(crate) fn execute_in_task(
         &mut self,
         request: &RunRequest,
         viewpoint: &mut Viewpoint,
@@ -42,7 +42,8 @@ impl Workspace {
         }
         match request {
             RunRequest::Play(PlayRequest::Level(LevelRequest::Act(lines))) => {
-                return self.act(&steps_of(lines)?, viewpoint);
+                let steps = lines.iter().map(|line| TypedLine::parse(line.clone()).to_step());
+                return self.act(&steps.collect::<Result<Vec<_>, _>>()?, viewpoint);
             }
             RunRequest::Play(PlayRequest::Level(LevelRequest::Workshop(request))) => {
                 return self.play_in_workshop(request, viewpoint);
@@ -136,7 +137,7 @@ impl Workspace {
 
     /// Extends the run with `play`, and shows the first frame of that. The front end requests the
     /// rest with `Advance`. After a refusal, the cursor is where it was.
-    pub(super) fn start_playback<T>(
+    pub(crate) fn start_playback<T>(
         &mut self,
         play: impl FnOnce(&mut Player) -> Result<T, Refusal>,
     ) -> Result<T, Refusal> {
@@ -147,15 +148,7 @@ impl Workspace {
         self.unseen_actions = self.player.actions().len().saturating_sub(known);
         self.play_to_task();
         self.move_cursor(before);
-        self.advance_in_level();
+        self.advance_in_task();
         Ok(output)
     }
-}
-
-fn steps_of(lines: &[String]) -> Result<Vec<Step>, Refusal> {
-    let step = |line: &String| match Line::parse(line)? {
-        Line::Step(step) => Ok(step),
-        Line::Ask(_) | Line::Shell(_) => Err(refusal!("`{line}` is not a step", line)),
-    };
-    lines.iter().map(step).collect()
 }

@@ -1,4 +1,4 @@
-//! `Player` methods for game levels: learner actions and undo.
+//! `Player` methods for tasks: the learner's actions, their marks, and undo.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use super::{Activity, Player};
 use crate::format::{Challenge, Gesture, Measure, Move, Task};
 use crate::guide::Guide;
 use crate::judge::{StepOutcome, moved_keys};
-use crate::level::{
+use crate::task::{
     Action, ActionKind, ChallengeRequest, corrected_by, evidence, moves_in, time_to_rest,
 };
 use crate::{Observation, Refusal, Runner, RunnerRequest, STEP_GAP, StepRecord, refusal};
@@ -86,6 +86,8 @@ impl Player {
         let steps: Vec<Step> = steps.iter().flat_map(|step| board.expanded(step)).collect();
         steps.iter().try_for_each(|step| board.check_allowed(step, self.actions()))?;
         let kind = board.kind_of(&steps);
+
+        // A link stores only steps, so a click, a typed line and a replay are all named from them.
         let moves = match board.move_of(&steps) {
             _ if kind == ActionKind::Look => Vec::new(),
             Some(what) => vec![what],
