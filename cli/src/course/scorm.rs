@@ -8,10 +8,10 @@
 
 use clap::ValueEnum;
 use hashslot_core::base::Digest;
+use maud::{DOCTYPE, html};
 use serde_json::{Value, json};
 
 use super::bundle::File;
-use super::page::escaped;
 use super::{Course, Entry};
 use crate::archive::zipped;
 use crate::failure::Failure;
@@ -52,20 +52,24 @@ pub fn package(course: &Course, mut files: Vec<File>, score: Score) -> Result<Ve
 }
 
 fn frame(course: &Course, score: Score) -> String {
-    let title = escaped(&course.title);
     let lessons: Value = course.entries.iter().map(|one| describe(one, course, score)).collect();
-    let style_sheet = web_assets::manifest().url("lab.css").to_owned();
-    format!(
-        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
-         <meta name=\"lessons\" content=\"{}\">\n<title>{title}</title>\n\
-         <link rel=\"stylesheet\" href=\"{style_sheet}\">\n\
-         <script type=\"module\" src=\"scorm.js\"></script>\n</head>\n\
-         <body class=\"platform\"><p id=\"earlier\" hidden>This browser has older progress \
-         without a student's name. It does not count for your score. \
-         <a href=\"lessons.html\" target=\"_blank\">Open it in a new tab</a></p></body>\n\
-         </html>\n",
-        escaped(&lessons.to_string())
-    )
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="lessons" content=(lessons);
+                title { (course.title) }
+                link rel="stylesheet" href=(web_assets::manifest().url("lab.css"));
+                script type="module" src="scorm.js" {}
+            }
+            body.platform { p #earlier hidden {
+                "This browser has older progress without a student's name. It does not count for \
+                 your score. " a href="lessons.html" target="_blank" { "Open it in a new tab" }
+            } }
+        }
+    };
+    page.into_string()
 }
 
 /// Describes a lesson for `scorm.js`. The lesson's key changes with every edit, so the platform
@@ -109,6 +113,11 @@ fn manifest(course: &Course, files: &[File]) -> String {
          href=\"scorm.html\">\n{}\n</resource></resources>\n</manifest>\n",
         files.collect::<Vec<_>>().join("\n")
     )
+}
+
+/// Escapes text for XML, whose content and double-quoted attributes follow the rules of HTML.
+fn escaped(text: &str) -> String {
+    html! { (text) }.into_string()
 }
 
 #[cfg(test)]

@@ -10,19 +10,23 @@ use hashslot_manifest::Manifest;
 use hashslot_message::{Locale, Message, Piece, message};
 use hashslot_pages::{Navigation, Options, Page, Site, translation_note};
 use hashslot_translation::Translation;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 use serde_json::json;
 
 use super::{Course, Entry};
 use crate::serve::POLICY;
 
-/// Renders a message as HTML, in the language of a [`Writer`].
+/// Renders a message in the language of a [`Writer`].
 macro_rules! t {
     ($writer:expr, $($message:tt)+) => {
-        escaped(&message!($($message)+).render($writer.translation))
+        message!($($message)+).render($writer.translation)
     };
 }
 
 mod built_in;
+
+/// The separator of links in a row.
+const DOT: &str = " \u{b7} ";
 
 impl Course {
     /// Renders the course page, for a site with the files of `manifest`.
@@ -65,38 +69,35 @@ impl Writer<'_> {
         let is_built_in = course.is_built_in;
         let has_answers = site.map_or(is_built_in, Site::has_answers);
         let navigation = Navigation { translation, is_built_in, has_answers, page: None };
-        let (navigation, note) = (navigation.render(), translation_note(translation));
-        let (title, summary) = (escaped(&self.title()), escaped(&self.summary()));
-        let (kind, main) = match course.is_built_in {
-            true => ("built-in", self.built_in_course(site)),
-            false => ("folder", self.own_course(site) + &self.tools()),
+
+        let page = html! {
+            (DOCTYPE)
+            html lang=(translation.language().tag) data-build=(manifest.build()) {
+                head {
+                    meta charset="utf-8";
+                    meta http-equiv="Content-Security-Policy" content=(POLICY);
+                    meta name="viewport" content="width=device-width, initial-scale=1";
+                    meta name="color-scheme" content="light dark";
+                    meta name="description" content=(self.summary());
+                    title { (self.title()) }
+                    (PreEscaped(metadata))
+                    (assets(manifest, is_built_in))
+                }
+                body.course-page data-course=(if is_built_in { "built-in" } else { "folder" }) {
+                    (PreEscaped(navigation.render()))
+                    main {
+                        (PreEscaped(translation_note(translation)))
+                        p.course-offline {
+                            (t!(self, "The server does not answer. This is the copy that your \
+                                       browser kept."))
+                        }
+                        @if is_built_in { (self.built_in_course(site)) }
+                        @else { (self.own_course(site)) (self.tools()) }
+                    }
+                }
+            }
         };
-        let offline =
-            t!(self, "The server does not answer. This is the copy that your browser kept.");
-        let build = manifest.build();
-        let assets = assets(manifest, course.is_built_in);
-        let tag = translation.language().tag;
-        format!(
-            r#"<!doctype html>
-<html lang="{tag}" data-build="{build}">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="{POLICY}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<meta name="description" content="{summary}">
-<title>{title}</title>{metadata}
-{assets}
-</head>
-<body class="course-page" data-course="{kind}">
-{navigation}
-<main>{note}
-<p class="course-offline">{offline}</p>
-{main}</main>
-</body>
-</html>
-"#
-        )
+        page.into_string()
     }
 
     fn title(&self) -> String {
@@ -114,147 +115,129 @@ impl Writer<'_> {
         summary.render(self.translation)
     }
 
-    /// Renders a title or a summary of a lesson as HTML.
+    /// Translates a title or a summary of a lesson.
     fn text(&self, english: &str) -> String {
-        escaped(&self.translation.plain(english))
+        self.translation.plain(english)
     }
 
-    fn hero(&self, button: &str) -> String {
-        let summary = escaped(&self.summary());
-        format!(
-            "<div class=\"course-hero\">\n<div>\n<h1>{}</h1>\n\
-             <p class=\"course-summary\">{summary}</p>\n{button}\n<p id=\"progress\"></p>\n</div>\n\
-             </div>\n",
-            escaped(&self.title())
-        )
+    fn hero(&self, button: &Markup) -> Markup {
+        html! {
+            div.course-hero { div {
+                h1 { (self.title()) } p.course-summary { (self.summary()) } (button) p #progress {}
+            } }
+        }
     }
 
-    fn own_course(&self, site: Option<&Site>) -> String {
+    fn own_course(&self, site: Option<&Site>) -> Markup {
         let entries = &self.course.entries;
         let answers = self.translation.language().path(&Page::Answers.path());
         let first = entries.first().map_or(answers, href);
-        let button = format!("<a id=\"start\" href=\"{first}\">{}</a>", t!(self, "Start"));
 
         // A preview has no site yet, and so no reading pages to link to.
         let unpublished = Site::of_course(String::new(), Vec::new(), Options::default());
         let introduction = site.unwrap_or(&unpublished).introduction(&self.course.introduction);
-        let mut page = self.hero(&button) + &introduction;
-        if !entries.is_empty() {
-            page += &format!(
-                "<h2 class=\"course-heading\" id=\"lessons\">{}</h2>\n{}",
-                t!(self, "All lessons"),
-                self.list(0..entries.len())
-            );
+
+        html! {
+            (self.hero(&html! { a #start href=(first) { (t!(self, "Start")) } }))
+            (PreEscaped(introduction))
+            @if !entries.is_empty() {
+                h2.course-heading #lessons { (t!(self, "All lessons")) }
+                (self.list(0..entries.len()))
+            }
         }
-        page
     }
 
-    fn list(&self, positions: impl IntoIterator<Item = usize>) -> String {
-        let items: String = positions.into_iter().map(|at| self.item(at)).collect();
-        format!("<ol class=\"course-lessons\">\n{items}</ol>\n")
+    fn list(&self, positions: impl IntoIterator<Item = usize>) -> Markup {
+        let entries = &self.course.entries;
+        html! { ol.course-lessons { @for at in positions { (self.item(&entries[at])) } } }
     }
 
-    fn item(&self, position: usize) -> String {
-        let entry = &self.course.entries[position];
-        let read = entry.page.as_ref().map(|page| {
-            let label = t!(self, "Read: {title}", title = self.translation.plain(&entry.title));
-            let path = match page.is_translated() {
-                true => self.translation.language().path(&page.path()),
-                false => page.path(),
-            };
-            let (hreflang, text) = (self.hreflang(entry), t!(self, "Read"));
-            format!(" <a href=\"{path}\"{hreflang} aria-label=\"{label}\">{text}</a>")
-        });
-        let badge = |number: usize| format!("<span class=\"course-number\">{number}</span>\n");
-        format!(
-            "<li data-key=\"{}\" data-titles=\"{}\">\n{}\
-             <h3 class=\"course-title\">{}</h3> {}\n\
-             <p class=\"course-about\">{}{}</p>{}</li>\n",
-            escaped(&entry.key),
-            escaped(&json!(entry.variant_titles).to_string()),
-            entry.number.map(badge).unwrap_or_default(),
-            self.link(entry),
-            self.status(entry.minutes),
-            self.text(&entry.about),
-            read.unwrap_or_default(),
-            self.needs(entry),
-        )
-    }
-
-    /// The attribute that marks a link to an English lesson on a translated page, or nothing.
-    fn hreflang(&self, entry: &Entry) -> String {
-        let is_english = BuiltinLesson::find(&entry.key).is_some_and(|one| !one.is_translated());
-        let tag = self.translation.language().english_hreflang().filter(|_| is_english);
-        tag.map(|tag| format!(" hreflang=\"{tag}\"")).unwrap_or_default()
-    }
-
-    /// The links to the prerequisites of a lesson; empty if it has none.
-    fn needs(&self, entry: &Entry) -> String {
-        if entry.needs.is_empty() {
-            return String::new();
+    fn item(&self, entry: &Entry) -> Markup {
+        let needs = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
+        let needs = joined(needs, self.translation.list_separator());
+        html! {
+            li data-key=(entry.key) data-titles=(json!(entry.variant_titles)) {
+                @if let Some(number) = entry.number { span.course-number { (number) } }
+                h3.course-title { (self.link(entry)) } " " (self.status(entry.minutes))
+                p.course-about { (self.text(&entry.about)) (self.reading_link(entry)) }
+                @if !entry.needs.is_empty() {
+                    p.course-needs {
+                        (self.around(&message!("First you need: {lessons}", lessons = ""), &needs))
+                    }
+                }
+            }
         }
-        let links = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
-        let links = Vec::from_iter(links).join(self.translation.list_separator());
-        let sentence = self.around(&message!("First you need: {lessons}", lessons = ""), &links);
-        format!("<p class=\"course-needs\">{sentence}</p>")
     }
 
-    /// Renders a message with `html` in place of its only argument.
-    fn around(&self, message: &Message, html: &str) -> String {
-        let piece = |piece| match piece {
-            Piece::Text(text) => escaped(&text),
-            Piece::Arg(..) => html.to_owned(),
+    /// The link to the reading page of a lesson, if it has one.
+    fn reading_link(&self, entry: &Entry) -> Markup {
+        let Some(page) = &entry.page else { return Markup::default() };
+        let label = t!(self, "Read: {title}", title = self.text(&entry.title));
+        let path = match page.is_translated() {
+            true => self.translation.language().path(&page.path()),
+            false => page.path(),
         };
-        message.pieces(self.translation).into_iter().map(piece).collect()
+        let (hreflang, text) = (self.hreflang(entry), t!(self, "Read"));
+        html! { " " a href=(path) hreflang=[hreflang] aria-label=(label) { (text) } }
+    }
+
+    /// The language tag that marks a link to an English lesson on a translated page.
+    fn hreflang(&self, entry: &Entry) -> Option<&str> {
+        let is_english = BuiltinLesson::find(&entry.key).is_some_and(|one| !one.is_translated());
+        self.translation.language().english_hreflang().filter(|_| is_english)
+    }
+
+    /// Renders a message with `argument` in place of its only one.
+    fn around(&self, message: &Message, argument: &Markup) -> Markup {
+        html! {
+            @for piece in message.pieces(self.translation) {
+                @if let Piece::Text(text) = piece { (text) } @else { (argument) }
+            }
+        }
     }
 
     /// The end of the page: the links for people who need no course, and for teachers.
-    fn tools(&self) -> String {
-        let mut links = format!("<a href=\"index.html#write\">{}</a>", t!(self, "Write a lesson"));
-        if self.course.is_built_in {
-            let path = self.translation.language().path(&Page::Teachers.path());
-            links =
-                format!("<a href=\"{path}\">{}</a> \u{b7} {links}", t!(self, "Plans and notes"));
+    fn tools(&self) -> Markup {
+        let plans = self.translation.language().path(&Page::Teachers.path());
+        let links = html! {
+            @if self.course.is_built_in { a href=(plans) { (t!(self, "Plans and notes")) } (DOT) }
+            a href="index.html#write" { (t!(self, "Write a lesson")) }
+        };
+        html! {
+            section.course-cards #tools {
+                h2 { (t!(self, "On your own")) }
+                ul {
+                    li { a #sandbox href="index.html#sandbox" {
+                        strong { (t!(self, "Sandbox")) } " "
+                        (t!(self, "Build a cluster of your own, and break it."))
+                    } }
+                    li { a #to-diagnose href="index.html#diagnose" {
+                        strong { (t!(self, "Diagnose")) } " "
+                        (t!(self, "Paste the output of a real cluster, and get the cause of its \
+                                   problem."))
+                    } }
+                }
+            }
+            p.for-teachers { (self.around(&message!("For teachers: {link}", link = ""), &links)) }
         }
-        format!(
-            r#"<section class="course-cards" id="tools">
-<h2>{}</h2>
-<ul>
-<li><a id="sandbox" href="index.html#sandbox"><strong>{}</strong>
-{}</a></li>
-<li><a id="to-diagnose" href="index.html#diagnose"><strong>{}</strong>
-{}</a></li>
-</ul>
-</section>
-<p class="for-teachers">{}</p>
-"#,
-            t!(self, "On your own"),
-            t!(self, "Sandbox"),
-            t!(self, "Build a cluster of your own, and break it."),
-            t!(self, "Diagnose"),
-            t!(self, "Paste the output of a real cluster, and get the cause of its problem."),
-            self.around(&message!("For teachers: {link}", link = ""), &links),
-        )
     }
 
-    fn link(&self, entry: &Entry) -> String {
-        format!(
-            "<a href=\"{}\"{}>{}</a>",
-            href(entry),
-            self.hreflang(entry),
-            self.text(&entry.title)
-        )
+    fn link(&self, entry: &Entry) -> Markup {
+        html! { a href=(href(entry)) hreflang=[self.hreflang(entry)] { (self.text(&entry.title)) } }
     }
 
     /// The duration, and an empty element in which the script writes the progress.
-    fn status(&self, minutes: u32) -> String {
-        let minutes = if minutes == 0 { String::new() } else { t!(self, "{minutes} min", minutes) };
-        format!("<span class=\"course-time\"><span class=\"course-state\"></span> {minutes}</span>")
+    fn status(&self, minutes: u32) -> Markup {
+        html! {
+            span.course-time {
+                span.course-state {} " " @if minutes > 0 { (t!(self, "{minutes} min", minutes)) }
+            }
+        }
     }
 }
 
 /// The elements that load the page's icon, style sheet and scripts, all in one round trip.
-fn assets(manifest: &Manifest, has_figures: bool) -> String {
+fn assets(manifest: &Manifest, has_figures: bool) -> Markup {
     const SCRIPTS: [&str; 7] = [
         "language.js",
         "manifest.js",
@@ -265,42 +248,25 @@ fn assets(manifest: &Manifest, has_figures: bool) -> String {
         "storage.js",
     ];
     const FIGURE_SCRIPTS: [&str; 3] = ["figure.js", "figure_engine.js", "figure_patch.js"];
-    let url = |name| manifest.url(name);
-
-    let mut elements = vec![
-        format!(r#"<link rel="icon" href="{}" type="image/svg+xml">"#, url("favicon.svg")),
-        format!(r#"<link rel="stylesheet" href="{}">"#, url("lab.css")),
-        format!(r#"<script defer src="{}"></script>"#, url("old_browser.js")),
-    ];
-    if has_figures {
-        let name = manifest.file_name();
-        elements.push(format!(r#"<link rel="preload" href="{name}" as="fetch" crossorigin>"#));
-    }
     let scripts = SCRIPTS.into_iter().chain(FIGURE_SCRIPTS.into_iter().filter(|_| has_figures));
-    elements.extend(scripts.map(|it| format!(r#"<link rel="modulepreload" href="{}">"#, url(it))));
 
-    // With a second entry module, WebKit would not wait for the top-level `await` of language.js.
-    elements.push(format!(r#"<script type="module" src="{}"></script>"#, url("lessons.js")));
-    elements.join("\n")
+    html! {
+        link rel="icon" href=(manifest.url("favicon.svg")) type="image/svg+xml";
+        link rel="stylesheet" href=(manifest.url("lab.css"));
+        script defer src=(manifest.url("old_browser.js")) {}
+        @if has_figures { link rel="preload" href=(manifest.file_name()) as="fetch" crossorigin; }
+        @for script in scripts { link rel="modulepreload" href=(manifest.url(script)); }
+        // With a second entry module, WebKit would not wait for the `await` of language.js.
+        script type="module" src=(manifest.url("lessons.js")) {}
+    }
 }
 
 fn href(entry: &Entry) -> String {
-    format!("index.html#{}", escaped(&entry.address))
+    format!("index.html#{}", entry.address)
 }
 
-/// Escapes text for HTML content or a double-quoted attribute.
-pub fn escaped(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            _ => escaped.push(letter),
-        }
-    }
-    escaped
+fn joined(parts: impl Iterator<Item = Markup>, separator: &str) -> Markup {
+    html! { @for (index, part) in parts.enumerate() { @if index > 0 { (separator) } (part) } }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //!
 //! All text from a lesson or a server is escaped: a key may be named `<script>`.
 
-use std::fmt::Write;
+use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::omissions::sentence;
 use super::text::place_of;
@@ -20,173 +20,123 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere; margin: 0; }
 section { margin-top: 2.5rem; }
 ";
 
+const TITLE: &str = "Lessons on a real cluster";
+
 /// Renders the reports as one self-contained HTML page.
 pub fn page(reports: &[Report]) -> String {
-    let mut out = String::from(
-        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
-         <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\n\
-         <title>Lessons on a real cluster</title>\n",
-    );
-    put(&mut out, &format!("<style>\n{STYLE}</style>\n</head>\n<body>"));
-    put(&mut out, "<h1>Lessons on a real cluster</h1>");
-    put(
-        &mut out,
-        "<table>\n<thead><tr><th>Lesson<th>Target<th>Lines<th>Claims<th>Outcome</tr></thead>\n\
-         <tbody>",
-    );
-    for (index, report) in reports.iter().enumerate() {
-        let (title, word) = (escaped(&report.title), report.word());
-        let target = escaped(&format!("{} ({})", report.against.target, report.against.version));
-        let (steps, claims) = (report.steps, report.tally().unwrap_or_default());
-        put(
-            &mut out,
-            &format!(
-                "<tr><td><a href=\"#r{index}\">{title}</a><td>{target}<td>{steps}<td>{claims}\
-                 <td class=\"{word}\">{word}</tr>"
-            ),
-        );
-    }
-    put(&mut out, "</tbody>\n</table>");
-    for (index, report) in reports.iter().enumerate() {
-        section(&mut out, index, report);
-    }
-    put(&mut out, "</body>\n</html>");
-    out
-}
-
-fn section(out: &mut String, index: usize, report: &Report) {
-    let (title, word) = (escaped(&report.title), report.word());
-    put(out, &format!("<section id=\"r{index}\">\n<h2>{title}</h2>"));
-    let about = format!(
-        "{} lines of {} on {} ({} {}), node-timeout {} ms, compared with {} seeds",
-        report.steps,
-        report.lesson,
-        report.against.target,
-        report.server,
-        report.against.version,
-        report.node_timeout_ms,
-        report.seeds
-    );
-    put(out, &format!("<p><strong class=\"{word}\">{word}</strong>: {}</p>", escaped(&about)));
-    for warning in &report.against.warnings {
-        put(out, &format!("<p>Warning: {}</p>", escaped(warning)));
-    }
-    for one in &report.not_done {
-        let text = format!("Not done, line {}: {}: {}", one.line, one.action, one.why);
-        put(out, &format!("<p>{}</p>", escaped(&text)));
-    }
-    claims(out, report);
-    table(out, "Differences (the first may have caused the others)", &report.differences);
-    table(out, "Explained differences", &report.explained);
-    if !report.not_compared.is_empty() {
-        put(out, "<h3>Not compared</h3>\n<ul>");
-        for one in &report.not_compared {
-            put(out, &format!("<li>{}", escaped(&sentence(one))));
-        }
-        put(out, "</ul>");
-    }
-    if report.outcome != Outcome::Equal {
-        put(out, &format!("<p>Again: <code>{}</code></p>", escaped(&report.again)));
-    }
-    put(out, "</section>");
-}
-
-fn claims(out: &mut String, report: &Report) {
-    if let Some(tally) = report.tally() {
-        put(out, &format!("<h3>The lesson's claims: {tally}</h3>\n<table>"));
-        put(out, "<thead><tr><th>Verdict<th>Claim<th>Real<th>Simulated</tr></thead>");
-        report.claims_by_task().iter().for_each(|claims| task(out, report, claims));
-        put(out, "</table>");
-    }
-
-    let parts = report.unplayed_parts();
-    if !parts.is_empty() {
-        put(out, "<h3>Further parts that are not checked</h3>\n<ul>");
-        parts.iter().for_each(|part| put(out, &format!("<li>{}", escaped(part))));
-        put(out, "</ul>");
-    }
-}
-
-fn task(out: &mut String, report: &Report, claims: &[&ClaimReport]) {
-    let (line, moves) = (claims[0].line, escaped(&claims[0].moves));
-    put(out, &format!("<tbody>\n<tr><th colspan=\"4\">Line {line}: {moves}</tr>"));
-    for claim in claims {
-        let verdict = claim.verdict.words();
-        let class = verdict.replace(' ', "-");
-        let why = claim.why.as_ref().map(|why| format!("<br>{}", escaped(why))).unwrap_or_default();
-        let figures = match (claim.figures(), &claim.real) {
-            (Some((real, simulated)), _) => {
-                format!("<td>{}<td>{}", escaped(&real), escaped(&simulated))
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                title { (TITLE) }
+                style { (PreEscaped(STYLE)) }
             }
-            (None, Some(_)) => "<td colspan=\"2\">The moves have made it so.".to_owned(),
-            (None, None) => "<td colspan=\"2\">".to_owned(),
-        };
-        let text = escaped(&claim.text);
-        put(out, &format!("<tr><td class=\"{class}\">{verdict}<td><code>{text}</code>{why}"));
-        put(out, &format!("{figures}</tr>"));
-    }
-    for remark in report.remarks_at(line) {
-        put(out, &format!("<tr><td><td colspan=\"3\">{}</tr>", escaped(&remark)));
-    }
-    put(out, "</tbody>");
+            body {
+                h1 { (TITLE) }
+                (overview(reports))
+                @for (index, report) in reports.iter().enumerate() { (section(index, report)) }
+            }
+        }
+    };
+    page.into_string()
 }
 
-fn table(out: &mut String, heading: &str, differences: &[Difference]) {
-    if differences.is_empty() {
-        return;
-    }
-    put(out, &format!("<h3>{heading}</h3>\n<table>"));
-    put(out, "<thead><tr><th>Where<th>Simulator<th>Target<th>Rule</tr></thead>\n<tbody>");
-    for one in differences {
-        let place = escaped(&format!("{}: {}", place_of(one), one.action));
-        let what = escaped(&one.place);
-        let (expected, observed) = one.readable();
-        let expected = escaped(&expected.join("\n"));
-        let (observed, rule) = (escaped(observed), escaped(&rule_of(one)));
-        put(
-            out,
-            &format!(
-                "<tr><td><code>{place}</code><br>{what}<td><pre>{expected}</pre>\
-                 <td><pre>{observed}</pre><td>{rule}</tr>"
-            ),
-        );
-    }
-    put(out, "</tbody>\n</table>");
-}
-
-/// Formats the reference to a difference's rule in `tests/EVIDENCE.md`.
-fn rule_of(one: &Difference) -> String {
-    format!("tests/EVIDENCE.md, {}: \"{} ...\"", one.rule.section, one.rule.row)
-}
-
-fn put(out: &mut String, text: &str) {
-    writeln!(out, "{text}").expect("a string takes all");
-}
-
-/// Escapes text for HTML.
-fn escaped(text: &str) -> String {
-    let mut out = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            '\'' => out.push_str("&#39;"),
-            other => out.push(other),
+fn overview(reports: &[Report]) -> Markup {
+    html! {
+        table {
+            (head(&["Lesson", "Target", "Lines", "Claims", "Outcome"]))
+            @for (index, report) in reports.iter().enumerate() {
+                tr {
+                    td { a href={ "#r" (index) } { (report.title) } }
+                    td { (report.against.target) " (" (report.against.version) ")" }
+                    td { (report.steps) }
+                    td { (report.tally().unwrap_or_default()) }
+                    td class=(report.word()) { (report.word()) }
+                }
+            }
         }
     }
-    out
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn head(columns: &[&str]) -> Markup {
+    html! { thead { tr { @for column in columns { th { (column) } } } } }
+}
 
-    #[test]
-    fn nothing_becomes_markup() {
-        let text = "<script>alert(\"a\" & 'b')</script>";
-        let wanted = "&lt;script&gt;alert(&quot;a&quot; &amp; &#39;b&#39;)&lt;/script&gt;";
-        assert_eq!(escaped(text), wanted);
+fn section(index: usize, report: &Report) -> Markup {
+    let Report { steps, lesson, against, server, node_timeout_ms, seeds, .. } = report;
+    html! {
+        section id={ "r" (index) } {
+            h2 { (report.title) }
+            p {
+                strong class=(report.word()) { (report.word()) } ": " (steps) " lines of " (lesson)
+                " on " (against.target) " (" (server) " " (against.version) "), node-timeout "
+                (node_timeout_ms) " ms, compared with " (seeds) " seeds"
+            }
+            @for warning in &against.warnings { p { "Warning: " (warning) } }
+            @for one in &report.not_done {
+                p { "Not done, line " (one.line) ": " (one.action) ": " (one.why) }
+            }
+            @if let Some(tally) = report.tally() {
+                h3 { "The lesson's claims: " (tally) }
+                table {
+                    (head(&["Verdict", "Claim", "Real", "Simulated"]))
+                    @for claims in report.claims_by_task() { (task(report, &claims)) }
+                }
+            }
+            (list("Further parts that are not checked", report.unplayed_parts()))
+            (table("Differences (the first may have caused the others)", &report.differences))
+            (table("Explained differences", &report.explained))
+            (list("Not compared", report.not_compared.iter().map(sentence).collect()))
+            @if report.outcome != Outcome::Equal { p { "Again: " code { (report.again) } } }
+        }
+    }
+}
+
+fn list(heading: &str, items: Vec<String>) -> Markup {
+    html! { @if !items.is_empty() { h3 { (heading) } ul { @for item in items { li { (item) } } } } }
+}
+
+fn task(report: &Report, claims: &[&ClaimReport]) -> Markup {
+    let ClaimReport { line, moves, .. } = claims[0];
+    html! {
+        tbody {
+            tr { th colspan="4" { "Line " (line) ": " (moves) } }
+            @for claim in claims {
+                @let verdict = claim.verdict.words();
+                tr {
+                    td class=(verdict.replace(' ', "-")) { (verdict) }
+                    td { code { (claim.text) } @if let Some(why) = &claim.why { br; (why) } }
+                    @if let Some((real, simulated)) = claim.figures() {
+                        td { (real) } td { (simulated) }
+                    } @else {
+                        td colspan="2" { @if claim.real.is_some() { "The moves have made it so." } }
+                    }
+                }
+            }
+            @for remark in report.remarks_at(*line) { tr { td {} td colspan="3" { (remark) } } }
+        }
+    }
+}
+
+fn table(heading: &str, differences: &[Difference]) -> Markup {
+    html! {
+        @if !differences.is_empty() {
+            h3 { (heading) }
+            table {
+                (head(&["Where", "Simulator", "Target", "Rule"]))
+                @for one in differences {
+                    @let (expected, observed) = one.readable();
+                    @let rule = &one.rule;
+                    tr {
+                        td { code { (place_of(one)) ": " (one.action) } br; (one.place) }
+                        td { pre { (expected.join("\n")) } }
+                        td { pre { (observed) } }
+                        td { "tests/EVIDENCE.md, " (rule.section) ": \"" (rule.row) " ...\"" }
+                    }
+                }
+            }
+        }
     }
 }

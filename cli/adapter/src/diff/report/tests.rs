@@ -284,7 +284,7 @@ fn the_page_has_each_claim_as_text() {
 
     let html = page(&[report]);
     assert!(
-        html.contains("<code>GET a answers &lt;script&gt;</code>\n<td>42<td>28 to 46"),
+        html.contains("<code>GET a answers &lt;script&gt;</code></td><td>42</td><td>28 to 46"),
         "{html}"
     );
     assert!(!html.contains("<script>") && !html.contains("<b>"), "{html}");
