@@ -1,8 +1,11 @@
 //! A deterministic simulator of Redis Cluster: nodes, slots, gossip, replication, failover and
 //! redirects, in simulated time and on a simulated network.
 //!
-//! A [`Setup`] describes a cluster, a [`Session`] runs it, and [steps](Step) act on it. This kills
-//! a master and reads its key from the promoted replica:
+//! A [`Setup`] describes a cluster, and a [`Session`] runs it. You act on it with [steps](Step),
+//! which are lines of text. `7001> GET k` sends a Redis command to the node on port 7001. A line
+//! that begins with `$` is the operator's: it causes a fault, or lets time pass.
+//!
+//! This program kills a master, and reads its key from the promoted replica:
 //!
 //! ```
 //! use hashslot_core::{Error, Node, Port, Session, Setup};
@@ -47,22 +50,28 @@
 //!
 //! | To | Use |
 //! |---|---|
-//! | inspect a node's state and its view of the cluster | [`World`], [`Node`], [`PeerView`] |
-//! | read what happened, and what caused it | [`Trace`], [`Event`], [`Fact`], [`Hazard`] |
+//! | describe a cluster | [`Setup`], [`Config`] |
 //! | simulate Redis 8 or Valkey | [`Setup::with_version`], [`Version`] |
-//! | find the shortest run that loses a write | [`search`], [`Property`] |
+//! | run steps, rewind and save | [`Session`], [`Step`], [`Error`] |
+//! | wait for a state, or read a typed reply | [`Condition`], [`Reply`] |
+//! | count simulated time | [`Time`], [`SimDuration`] |
+//! | inspect a node | [`World`], [`Port`], [`Node`], [`NodeId`], [`Role`] |
+//! | see what a node believes about another | [`PeerView`] |
+//! | find the hash slot of a key | [`slot_of_key`], [`Slot`], [`SLOT_COUNT`] |
+//! | read what happened, and what caused it | [`Trace`], [`Event`], [`EventKind`], [`Fact`] |
+//! | choose how much is recorded | [`Level`] |
+//! | print an event as a sentence | [`sentence_of`], [`Names`] |
+//! | detect a lost write or a split brain | [`Hazard`] |
+//! | find the shortest such run | [`search`], [`ClusterSpec`], [`Property`], [`SearchFinding`] |
 //! | parse and play a lesson | [`Lesson`], [`Player`] |
 //!
 //! The examples `failover`, `lost_write` and `search` show more: `cargo run --example failover`.
-//! Each module below is one layer of the simulator, from [`base`] up to [`analysis`].
 
 #![warn(missing_docs)]
 
 mod compat;
-pub mod lab;
-pub mod lesson;
-pub mod view;
 
+// Each of these names needs a row in the table above, which says why a user wants it.
 #[doc(inline)]
 pub use {
     hashslot_analysis::{ClusterSpec, Property, SearchFinding, search},
@@ -74,22 +83,26 @@ pub use {
     hashslot_sim::step::{Port, Step},
     hashslot_sim::{Error, Event, EventKind, Level, Session, Setup, Trace, World},
     hashslot_store::Reply,
+    hashslot_view::{Names, sentence_of},
 };
 
 #[allow(deprecated)]
 #[doc(hidden)]
 pub use compat::{data, explore, study, words, world};
 
-// Every name below is a promise to users, so each layer's items are listed and no crate is
-// re-exported whole. A front end that alone needs an item depends on the layer's crate.
+// The paths below were released, and so keep compiling. They are hidden, and their lists do not
+// grow: a front end that needs a further item depends on the crate that defines it.
 
+#[doc(hidden)]
+pub mod lab;
+#[doc(hidden)]
+pub mod lesson;
+#[doc(hidden)]
+pub mod view;
+
+#[doc(hidden)]
 pub mod base {
-    //! Base types of the hashslot simulator: time, RNG, ids, hash slots, digests and argument
-    //! quoting.
-
-    #[doc(hidden)]
     pub use hashslot_base::compat;
-    #[doc(inline)]
     pub use hashslot_base::{
         ActorId, Addr, ConnId, ConnMap, DecodeError, Digest, Document, EventId, Layer, Layers,
         LineKind, NameMap, NodeId, ParseDurationError, QuoteError, QuoteProblem, SLOT_COUNT,
@@ -99,18 +112,9 @@ pub mod base {
     };
 }
 
+#[doc(hidden)]
 pub mod store {
-    //! The data layer of a single Redis server: the keyspace, the data types and their commands,
-    //! RESP and RDB.
-    //!
-    //! Each command is a table entry defined next to its handler. [`execute`] looks it up, checks
-    //! the arity and runs it on a [`Keyspace`]. The resulting [`Outcome`] is plain data: the reply,
-    //! the commands to propagate, and the modified keys. This layer knows nothing of slot ownership
-    //! or migration.
-
-    #[doc(hidden)]
     pub use hashslot_store::compat;
-    #[doc(inline)]
     pub use hashslot_store::{
         AccessTracking, Args, Aux, BeginSearch, BlockRequest, Categories, CommandReader, Context,
         DATABASES, DataCommand, Dialect, EncodingLimits, EventClasses, Expiry, FindKeys, Flags,
@@ -127,9 +131,8 @@ pub mod store {
     };
 }
 
-/// One Redis process as a pure state machine: server, cluster protocol and Sentinel.
+#[doc(hidden)]
 pub mod node {
-    #[doc(inline)]
     pub use hashslot_node::{
         Alert, Announced, AuthFailure, BacklogMiss, Blocker, Body, BrokenRule, BusRules,
         CausedEffect, CommandRules, ConfError, Config, CorruptNodesConf, Design, Designs,
@@ -146,30 +149,14 @@ pub mod node {
         all_specs, digest_heartbeat, process_id, sample_gossip_entries, sample_ping_target,
         spec_of, specs,
     };
-    #[doc(hidden)]
     pub use hashslot_node::{Times, compat};
 
-    #[doc(hidden)]
     pub use crate::compat::node::*;
 }
 
+#[doc(hidden)]
 pub mod sim {
-    //! The deterministic discrete-event simulator.
-    //!
-    //! A [`World`] is the current state of a simulation: the actors, the network between them, and
-    //! the event queue. `step_once` dispatches the next queue entry; `apply` executes a user's
-    //! step. Everything that happens is an event, recorded in the [`Trace`] that the caller passes
-    //! in.
-    //!
-    //! A world is a value. Cloning is cheap because actors and connections are copy-on-write;
-    //! rewinding means replaying from an earlier clone.
-    //!
-    //! A world also evaluates conditions, checks invariants and hazards, and accepts connections
-    //! from external clients. A [`Session`] adds history, rewinding and branches.
-
-    #[doc(hidden)]
     pub use hashslot_sim::compat;
-    #[doc(inline)]
     pub use hashslot_sim::{
         Client, Error, Event, EventKind, ExternalInput, ExternalOutput, Level, PendingStep,
         Session, Setup, StepWait, Trace, WaitOutcome, Workload, World, actor, bootstrap, checker,
@@ -178,13 +165,8 @@ pub mod sim {
     };
 }
 
+#[doc(hidden)]
 pub mod analysis {
-    //! Studies: analyses of a whole run or of many runs, shared by the web app and the CLI.
-    //!
-    //! A study is divided into jobs that can run in parallel. It starts either from a saved run, or
-    //! from a cluster specification on which it plays its own runs.
-
-    #[doc(inline)]
     pub use hashslot_analysis::{
         Candidates, Change, ClusterSpec, Comparison, Continuation, Cost, DelayedStep, Experiment,
         FailedRun, Fork, Job, LessonText, METRICS, Metric, MinimalRun, Odds, OddsPoint, OddsReport,
@@ -194,18 +176,7 @@ pub mod analysis {
     };
 }
 
+#[doc(hidden)]
 pub mod doctor {
-    //! Diagnosis of a real cluster from the text that its nodes and tools print.
-    //!
-    //! 1. [`paste`] reads the text into tables of nodes, INFO fields, settings, log entries and
-    //!    errors.
-    //! 2. `copy` rebuilds the cluster in the simulator. There the rules of Why find the problems
-    //!    and try the repairs, which `findings` restates for the real cluster. [`capture`] writes
-    //!    the same copy as a lesson.
-    //! 3. `symptoms` recognises the problems in logs, settings, addresses and errors.
-    //!
-    //! The result is a [`Report`]. Addresses in the text are only values: nothing connects to them.
-
-    #[doc(inline)]
     pub use hashslot_doctor::{Paste, ReadError, Release, Report, capture, examine, paste, report};
 }
