@@ -96,6 +96,10 @@ fn a_click_on_stop_leaves_the_link_of_its_typed_step_in_every_activity() {
         let echo = if index == 0 { "$ stop 7001" } else { "$ kill 7001" };
         assert_eq!(Vec::from_iter(lines.iter().map(|line| &line.text)), [echo]);
         assert_eq!(shown.lesson.verdicts.len(), usize::from(index < 2), "the mark of {index}");
+
+        // A link has the displayed time, and only a click is played back.
+        clicked.lab.shown(RequestKind::CatchUp);
+        typed.lab.shown(RequestKind::CatchUp);
         assert_eq!(clicked.link(), typed.link(), "{index}");
     }
 }
