@@ -16,7 +16,7 @@ use super::routings::Routings;
 use super::scripts::MissingScripts;
 use super::write_log::WriteLog;
 use super::{
-    ClientId, ClientRecord, Identity, Loss, Outcome, Refusal, Request, Sales, Streak, Visit,
+    ClientId, ClientRecord, Identity, Loss, Order, Outcome, Refusal, Request, Sales, Streak, Visit,
 };
 use crate::actor::UserKind;
 use crate::step::Port;
@@ -45,6 +45,8 @@ pub(super) struct Accounts {
     pub routings: Routings,
     pub sales: Sales,
     pub streaks: imbl::Vector<Streak>,
+    /// The latest orders for which WAIT has failed. The log has only acknowledged writes.
+    pub unconfirmed: imbl::Vector<Order>,
     pub retries: Arc<Retries>,
     pub detector: Arc<Detector>,
     pub missing_scripts: MissingScripts,
@@ -192,6 +194,7 @@ impl Accounts {
             + self.outages.memory_bytes()
             + self.sales.memory_bytes()
             + self.streaks.len() * size_of::<Streak>()
+            + self.unconfirmed.len() * size_of::<Order>()
             + self.retries.memory_bytes()
             + self.losses.iter().map(loss_bytes).sum::<usize>()
             + self.samples.len() * size_of::<Sample>()

@@ -52,6 +52,9 @@ impl World {
                 accounts.sample(sender, node, slot, now);
             }
         }
+        if let (Outcome::Unconfirmed, Some(key), Some(node)) = (outcome, request.key, node) {
+            accounts.add_unconfirmed(key, node, since);
+        }
         if outcome != Outcome::Sold {
             accounts.add_streak(Streak { first: visit, request, since, last: since, count: 1 });
         } else if let Some((mut write, audits)) =

@@ -82,7 +82,7 @@ impl WriteLog {
         }
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &Write> {
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &Write> {
         self.samples
             .list
             .iter()

@@ -147,6 +147,11 @@ impl Shop {
         self.settings.wait_replicas.max(self.design.always_waits.into())
     }
 
+    /// Under the design `modulo`, the masters among which the remainder chooses; else empty.
+    pub fn modulo_masters(&self) -> &[Endpoint] {
+        &self.design.modulo
+    }
+
     /// Whether customers are arriving.
     pub fn is_open(&self) -> bool {
         self.arrivals.is_open()

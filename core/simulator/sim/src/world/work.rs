@@ -87,6 +87,11 @@ impl World {
         Ok(())
     }
 
+    /// The bytes per second to which `$ bandwidth` has limited the link from `from` to `to`.
+    pub fn bandwidth(&self, from: Port, to: Port) -> Option<u64> {
+        self.bandwidths.get(&(from, to)).copied()
+    }
+
     fn set_bandwidth(&mut self, from: Port, to: Port, rate: Option<ByteSize>) -> StepResult {
         self.require_node(from).and(self.require_node(to))?;
         match rate {
