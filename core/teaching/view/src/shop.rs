@@ -148,13 +148,20 @@ pub struct ServerSales {
     pub lost_keys: Vec<String>,
 }
 
-/// Returns the shop, if the run has one, a workload, or requests of real clients.
+/// Whether the run has a shop, a workload, or requests of real clients.
+pub(crate) fn exists(world: &World) -> bool {
+    let has_sales = world.requests().sales().began_at().is_some();
+    has_sales || world.shop().is_some() || world.workload().is_some()
+}
+
+/// Returns the shop, if one [`exists`].
 pub(crate) fn of(world: &World, stage: &Stage) -> Option<Shop> {
-    let (sales, now) = (world.requests().sales(), world.now());
-    let shop = world.shop().map(|(_, shop)| shop);
-    if shop.is_none() && world.workload().is_none() && sales.began_at().is_none() {
+    if !exists(world) {
         return None;
     }
+    let (sales, now) = (world.requests().sales(), world.now());
+    let shop = world.shop().map(|(_, shop)| shop);
+
     let within = |span| sales.recent().rev().take_while(move |visit| now.since(visit.at) < span);
     let window = WINDOWS[usize::from(within(WINDOWS[0]).count() < DENSE_MIN)];
     let began = shop.and_then(|shop| shop.opened_at()).into_iter().chain(sales.began_at()).min();

@@ -253,6 +253,14 @@ fn of_notes(context: &Context, exchange: &[(usize, &Event)]) -> Vec<Message> {
                 continue;
             }
             ClientNote::Failed { node, how, .. } => {
+                // A client that follows a redirect must connect before it can send its command.
+                let is_redirected =
+                    messages.last().is_some_and(|it| it.kind == MessageKind::Redirect);
+                if is_redirected && *how == Failure::Refused {
+                    let (ends, label) =
+                        ((client.clone(), Party::Node(port(node))), message!("connect"));
+                    messages.push(Message::new(position, ends, MessageKind::Command, label));
+                }
                 (port(node), MessageKind::Error, failure_label(*how))
             }
             _ => continue,

@@ -29,6 +29,7 @@ mod stream;
 mod suspicions;
 #[cfg(test)]
 mod tests;
+pub mod things;
 
 use serde::{Deserialize, Serialize};
 
@@ -58,10 +59,11 @@ pub use suspicions::Suspicion;
 
 use hashslot_base::{ActorId, SimDuration, Time};
 use hashslot_message::binary_fields;
-use hashslot_node::{Designs, Gauges, WorkStatus};
+use hashslot_node::{Designs, Fact, Gauges, WorkStatus};
 use hashslot_sim::World;
 use hashslot_sim::actor::Server;
 use hashslot_sim::client::Endpoint;
+use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::Port;
 use hashslot_sim::trace::Trace;
 
@@ -69,6 +71,7 @@ use super::shop::{self, Shop};
 use super::stage::Ports;
 use super::{Milestones, SlotArc, Stage};
 use history::History;
+use things::Things;
 
 /// The details drawn on the cluster diagram at one instant: keys, clients, messages and so on.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -132,10 +135,15 @@ pub struct Scene {
     #[doc(hidden)]
     #[serde(skip)]
     pub designs: Designs,
+    /// The keys, cables, beliefs, votes and crowns.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub things: Things,
 }
 
 binary_fields!(
-    Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream, strangers, designs
+    Scene: shop, empty_machines, fetched_map, moment, circle, failover, stream, strangers, designs,
+    things
 );
 
 impl Scene {
@@ -261,6 +269,7 @@ pub fn scene(
     let mut lost_writes: Vec<usize> = followed.lost.iter().map(|write| write.position).collect();
     lost_writes.dedup();
     Scene {
+        things: things::of(&context, moments.journal(), (&nodes, &shards), follow),
         placement: placement::of(&context, moments.journal(), &shards),
         failover: failover::of(&context, &nodes, &shards),
         stream: stream::of(&context, &shards, follow, moment.as_ref()),
@@ -331,6 +340,25 @@ impl<'a> Context<'a> {
             replica.port = self.port_at(Endpoint::new(replica.ip, replica.port), Time::MAX);
         }
         status
+    }
+
+    /// The indexed facts of the node at `port` since its process last started, oldest first.
+    ///
+    /// A node handles an input in one go, so its state may already be past the displayed event.
+    /// The rest of that reaction is included.
+    fn facts_at(&self, port: u16) -> Vec<(&'a Event, &'a Fact)> {
+        let Some(actor) = Port::new(port).and_then(|port| self.world.find(port)) else {
+            return Vec::new();
+        };
+        let is_same = |event: &&Event| event.id.owner == actor && event.at == self.world.now();
+        let rest = self.history.trace.from(self.history.until).take_while(is_same);
+
+        let mut facts = self.history.facts_of(actor);
+        facts.extend(rest.filter_map(|event| match &event.kind {
+            EventKind::Fact(fact) => Some((event, &**fact)),
+            _ => None,
+        }));
+        facts
     }
 
     fn port_of(&self, actor: ActorId) -> Option<u16> {

@@ -229,7 +229,7 @@ fn resync(context: &Context, replica: &Member) -> Option<Resync> {
 }
 
 /// Whether the master has closed its link to the replica since their last resync.
-fn has_dropped(context: &Context, [master, replica]: [u16; 2]) -> bool {
+pub(super) fn has_dropped(context: &Context, [master, replica]: [u16; 2]) -> bool {
     let mut facts = context.history.facts.iter().rev().map(|(_, event)| event);
     let latest = facts.find_map(|event| {
         let EventKind::Fact(fact) = &event.kind else { return None };

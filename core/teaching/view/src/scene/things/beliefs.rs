@@ -1,0 +1,218 @@
+//! The one belief of each node that matters now.
+//!
+//! A node has an opinion of every peer. Only some decide anything: those of masters about masters,
+//! and that of a replica about its own master.
+
+use hashslot_base::{SimDuration, SlotRange};
+use hashslot_node::{Design, Fact, Health, Opinion, ReplicaReason};
+use hashslot_sim::event::EventKind;
+use serde::{Deserialize, Serialize};
+
+use crate::scene::{Candidacy, Context, Journal, NodeScene, Suspicion, Vote};
+use crate::{NodeOnStage, ProcessStatus, RoleOnStage};
+
+/// How long a node says why it has stepped down, and who has told it of a new node.
+const STEP_DOWN_SHOWN: SimDuration = SimDuration::from_secs(15);
+const GOSSIP_SHOWN: SimDuration = SimDuration::from_secs(60);
+
+/// The time for which news matters more than a gap in the table.
+const NEWS_FRESH: SimDuration = SimDuration::from_millis(500);
+
+/// The most indexed events that a frame searches for gossip.
+const NEWS_MAX: usize = 64;
+
+/// What a node believes, or is about to do because of that.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "fields are described with their variant")]
+pub enum Belief {
+    /// `peer` has been silent for `waited` of the node's `timeout`.
+    Waits { peer: u16, waited: SimDuration, timeout: SimDuration },
+    /// The timer for `peer` has run out. The node knows of `agreeing` of all `masters` that say so.
+    Suspects { peer: u16, agreeing: u64, masters: u64 },
+    /// The node has flagged `peer` FAIL.
+    HasFailed { peer: u16 },
+    /// The node still hears `peer`, whom another node suspects.
+    Hears { peer: u16 },
+    /// The node, a master, misses this many other masters.
+    Misses { count: usize },
+    /// The node, a master, misses most masters, and therefore refuses all keys.
+    IsInMinority,
+    /// The replica will ask for votes after `left`. `rank` replicas have more data.
+    AwaitsTurn { rank: u64, left: SimDuration },
+    /// The replica asks for votes.
+    AsksForVotes,
+    /// The replica's election has ended without a majority.
+    WasNotElected,
+    /// The replica's copy is too old for an election.
+    IsTooOld,
+    /// The node has just won its election.
+    WasElected,
+    /// The node has replaced its master without an election.
+    TookOver,
+    /// The master has just voted for `candidate`.
+    Voted { candidate: u16 },
+    /// The node has heard the claim of `winner`, and has become its replica.
+    SteppedDown { winner: u16 },
+    /// The node knows no owner of `slots`, and therefore refuses all keys.
+    LacksOwner { slots: SlotRange },
+    /// A ping or pong from `source` has told the node of `peer`.
+    Learned { peer: u16, source: u16 },
+}
+
+pub(super) fn of(context: &Context, journal: &Journal, nodes: &[NodeScene]) -> Vec<(u16, Belief)> {
+    let running = || {
+        let all = context.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
+        all.filter_map(|node| Some((node, nodes.iter().find(|scene| scene.port == node.port)?)))
+    };
+    let suspected: Vec<u16> = running()
+        .flat_map(|(node, scene)| doubts(context, node, scene))
+        .filter(|doubt| doubt.flag != Opinion::Ok)
+        .map(|doubt| doubt.peer)
+        .collect();
+
+    let belief = |(node, scene): (&NodeOnStage, &NodeScene)| {
+        let belief = of_election(context, node, scene)
+            .or_else(|| of_step_down(context, node))
+            .or_else(|| of_failure(context, node, scene))
+            .or_else(|| of_witness(context, node, &suspected))
+            .or_else(|| of_gossip(context, journal, node.port, NEWS_FRESH))
+            .or_else(|| of_table(context, node, scene))
+            .or_else(|| of_gossip(context, journal, node.port, GOSSIP_SHOWN))?;
+        Some((node.port, belief))
+    };
+    running().filter_map(belief).collect()
+}
+
+fn of_election(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Option<Belief> {
+    if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| !node.slots.is_empty()) {
+        return Some(Belief::Voted { candidate: to });
+    }
+
+    Some(match scene.opinions.candidacy? {
+        Candidacy::Waiting { left, .. } if context.world.designs().has(Design::NoRank) => {
+            Belief::AwaitsTurn { rank: 0, left }
+        }
+        Candidacy::Waiting { rank, left } => Belief::AwaitsTurn { rank, left },
+        Candidacy::Asking { .. } if node.slots.is_empty() => Belief::AsksForVotes,
+        Candidacy::Asking { .. } | Candidacy::Won { .. } => Belief::WasElected,
+        Candidacy::Expired { .. } => Belief::WasNotElected,
+        Candidacy::DataTooOld => Belief::IsTooOld,
+        Candidacy::Unasked => Belief::TookOver,
+    })
+}
+
+fn of_step_down(context: &Context, node: &NodeOnStage) -> Option<Belief> {
+    let facts = context.facts_at(node.port);
+    let is_new_role = |fact: &Fact| matches!(fact, Fact::BecameReplica { .. });
+    let (event, fact) = facts.iter().rfind(|(_, fact)| is_new_role(fact))?;
+    let Fact::BecameReplica { of, why: ReplicaReason::SlotsTaken } = **fact else { return None };
+
+    let is_recent = context.world.now().since(event.at) < STEP_DOWN_SHOWN;
+    let winner = context.ports.get(of)?;
+    (is_recent && node.role == RoleOnStage::Replica { of: Some(winner) })
+        .then_some(Belief::SteppedDown { winner })
+}
+
+/// Whether the opinions of masters count. Under one design, only those of replicas do.
+fn is_witness(context: &Context, node: &NodeOnStage) -> bool {
+    !node.slots.is_empty() && !context.world.designs().has(Design::DecidesAlone)
+}
+
+/// The masters that `node` misses, if its opinion of them decides anything.
+fn doubts<'a>(
+    context: &'a Context,
+    node: &'a NodeOnStage,
+    scene: &'a NodeScene,
+) -> impl Iterator<Item = &'a Suspicion> {
+    // A master that was replaced after its death neither owns slots nor claims them, and a node
+    // behind a wall has not heard of new masters.
+    let serves_slots = |port: u16| {
+        let Some(peer) = context.stage.nodes.iter().find(|it| it.port == port) else {
+            return false;
+        };
+        let owns = context.stage.ring.iter().any(|arc| arc.owner == Some(port));
+        let claims = peer.truth != ProcessStatus::Gone && !peer.slots.is_empty();
+
+        let view = peer.opinions.iter().find(|view| view.by == node.port);
+        (owns || claims) && view.is_some_and(|view| view.role == RoleOnStage::Master)
+    };
+
+    scene.suspicions.iter().filter(move |doubt| {
+        let matters = match node.role {
+            RoleOnStage::Replica { of } => of == Some(doubt.peer),
+            _ => is_witness(context, node) && serves_slots(doubt.peer),
+        };
+        matters && (doubt.is_waiting() || doubt.flag != Opinion::Ok)
+    })
+}
+
+fn of_failure(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Option<Belief> {
+    let doubts: Vec<&Suspicion> = doubts(context, node, scene).collect();
+    let gravest = doubts.iter().max_by_key(|it| (it.flag != Opinion::Ok, it.waited))?;
+    let Suspicion { peer, masters, .. } = **gravest;
+
+    let flagged = doubts.iter().filter(|doubt| doubt.flag != Opinion::Ok).count();
+    let designs = context.world.designs();
+    let has_rule = !designs.has(Design::CountsTheLiving) && !designs.has(Design::MinorityServes);
+    let is_in_minority = has_rule && node.health == Health::Fail && 2 * flagged as u64 >= masters;
+    Some(match gravest.flag {
+        _ if is_in_minority && node.role == RoleOnStage::Master => Belief::IsInMinority,
+        Opinion::Ok => {
+            let timeout = SimDuration::from_millis(scene.opinions.timeout_ms);
+            Belief::Waits { peer, waited: gravest.waited?.min(timeout), timeout }
+        }
+        _ if flagged > 1 => Belief::Misses { count: flagged },
+        Opinion::Fail => Belief::HasFailed { peer },
+        _ => Belief::Suspects { peer, agreeing: gravest.count(), masters },
+    })
+}
+
+fn of_witness(context: &Context, node: &NodeOnStage, suspected: &[u16]) -> Option<Belief> {
+    let stage = context.stage;
+    let is_audible = |peer: &&u16| {
+        let ends = [**peer, node.port];
+        let is_cut = stage.faults.iter().any(|it| it.is_cut && [it.from, it.to] == ends);
+        let runs = |it: &NodeOnStage| it.port == **peer && it.truth == ProcessStatus::Running;
+        **peer != node.port && !is_cut && stage.nodes.iter().any(runs)
+    };
+
+    let peer = *suspected.iter().filter(|_| is_witness(context, node)).find(is_audible)?;
+    Some(Belief::Hears { peer })
+}
+
+fn of_table(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Option<Belief> {
+    let table = &context.server(node.port)?.node;
+    let is_affected = node.health == Health::Fail && !scene.opinions.knows.is_empty();
+
+    let mut arcs = context.stage.ring.iter().filter(|_| is_affected);
+    let gap = arcs.find(|arc| table.owner_of(arc.slots.first).is_none())?;
+    Some(Belief::LacksOwner { slots: gap.slots })
+}
+
+/// The most gaps of one node.
+const GAPS_MAX: usize = 8;
+
+pub(super) fn gaps(context: &Context) -> Vec<(u16, SlotRange)> {
+    let mut gaps = Vec::new();
+    for node in context.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running) {
+        let Some(server) = context.server(node.port) else { continue };
+        let owned = context.stage.ring.iter().filter(|arc| arc.owner.is_some());
+        let unknown = owned.filter(|arc| server.node.owner_of(arc.slots.first).is_none());
+        gaps.extend(unknown.take(GAPS_MAX).map(|arc| (node.port, arc.slots)));
+    }
+    gaps
+}
+
+/// The latest name that gossip has brought to the node at `port` within `span`.
+fn of_gossip(context: &Context, journal: &Journal, port: u16, span: SimDuration) -> Option<Belief> {
+    let (world, history) = (context.world, &context.history);
+    let past = &journal.news[..journal.news.partition_point(|&at| at < history.until)];
+    let events = past.iter().rev().take(NEWS_MAX).filter_map(|&at| history.trace.get(at));
+    let recent = events.take_while(|it| it.at > world.origin() && world.now().since(it.at) < span);
+
+    recent.filter(|event| context.port_of(event.id.owner) == Some(port)).find_map(|event| {
+        let EventKind::Fact(fact) = &event.kind else { return None };
+        let Fact::PeerLearned { peer, from: Some(source) } = **fact else { return None };
+        Some(Belief::Learned { peer: context.ports.get(peer)?, source: context.ports.get(source)? })
+    })
+}
