@@ -1,10 +1,12 @@
 //! The text alternative of the picture, for screen readers and static pages.
 
 use hashslot_message::{Arg, Message, ToArg, join_sentences, message, plural};
+use hashslot_view::scene::things::CableState;
 use hashslot_view::scene::{self, KeyFocus, Location, Party};
 use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 
 use crate::Sources;
+use crate::belief_words::Words;
 use crate::draw::{messages, phases, stream};
 use crate::observed::{Contact, ObservedNode};
 use crate::rows::{LinkState, RenderedRow, clients};
@@ -64,7 +66,37 @@ pub fn of_node(
         Some(node) => observed_state(sources, called, node),
         None => vec![node_state(called, sources.truth_of(node), node.role)],
     };
-    paragraph(sources, lead.into_iter().chain(rows.iter().map(row)))
+    let sentences = lead.into_iter().chain(rows.iter().map(row));
+    paragraph(sources, sentences.chain(things(sources, node)))
+}
+
+/// What the picture shows beside the card of `node`: its cable, its crown and its bubble.
+fn things(sources: &Sources, node: &NodeOnStage) -> Vec<Message> {
+    let things = &sources.scene.things;
+    let mut sentences = Vec::new();
+
+    let cable = things.cable_of(node.port).filter(|_| !LinkState::is_covered(sources, node));
+    sentences.extend(cable.and_then(|cable| match cable.state {
+        CableState::Whole => None,
+        CableState::Slow => Some(message!("Its link is slow.")),
+        CableState::Cut => Some(message!("Its link is cut.")),
+        CableState::Down => Some(message!("Its link is down.")),
+        CableState::Syncing => Some(message!("Its link is busy with a full copy.")),
+    }));
+
+    let rival =
+        things.crown_of(node.port).filter(|crown| crown.has_rival && !node.slots.is_empty());
+    sentences.extend(rival.map(|crown| {
+        message!("It is one of two masters of its keys, with epoch {epoch}.", epoch = crown.epoch)
+    }));
+
+    let belief = sources.belief_of(node.port).map(|it| Words::of(it, sources.scene.designs));
+    let way = sources.way().filter(|way| way.asked == node.port).map(Words::of_way);
+    sentences.extend(belief.or(way).map(|Words { head, detail, .. }| match detail {
+        Some(next) => message!("It says: {one}, {next}.", one = head, next),
+        None => message!("It says: {words}.", words = head),
+    }));
+    sentences
 }
 
 /// The role of a real node, whether it answers, and the label of its replication link.

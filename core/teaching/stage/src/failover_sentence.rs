@@ -76,7 +76,7 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
         {
             message!("{node} does not answer. The other masters compare what they hear.", node)
         }
-        Detection::Silent { timeout, .. } => {
+        Detection::Silent { timeout } => {
             let time = duration(timeout);
             message!("{node} does not answer. The others give it {time}.", node, time)
         }

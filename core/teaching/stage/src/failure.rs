@@ -1,4 +1,4 @@
-//! How far the cluster has come in noticing a silent node, as a level shows it.
+//! How far the cluster has come in noticing a silent node, for the caption of a task.
 
 use std::collections::BTreeSet;
 
@@ -10,8 +10,8 @@ use hashslot_view::{NodeOnStage, ProcessStatus, Stage};
 /// A stage of failure detection.
 #[derive(Clone, Copy)]
 pub enum Detection {
-    /// The others have `waited` for an answer, and nobody suspects the node yet.
-    Silent { waited: SimDuration, timeout: SimDuration },
+    /// The others wait for an answer, for `timeout` at most, and nobody suspects the node yet.
+    Silent { timeout: SimDuration },
     /// Of all `masters` with slots, `agree` have flagged it. It has FAIL if `is_failed`.
     Flagged { agree: usize, masters: usize, is_failed: bool },
 }
@@ -36,7 +36,7 @@ impl Detection {
             let (_, waited) = observer.opinions.awaits.filter(|(port, _)| *port == node.port)?;
             Some((waited, SimDuration::from_millis(observer.opinions.timeout_ms)))
         });
-        let (waited, timeout) = waits.max()?;
-        Some(Detection::Silent { waited: waited.min(timeout), timeout })
+        let (_, timeout) = waits.max()?;
+        Some(Detection::Silent { timeout })
     }
 }

@@ -188,6 +188,19 @@ impl Route {
         Route(points)
     }
 
+    /// The approximate length of each segment: the mean of its chord and its control polygon.
+    fn lengths(&self) -> impl Iterator<Item = f64> {
+        self.0.windows(4).step_by(3).map(|points| {
+            let polygon: f64 = points.windows(2).map(|pair| pair[0].distance(pair[1])).sum();
+            polygon.midpoint(points[0].distance(points[3]))
+        })
+    }
+
+    /// The approximate length.
+    pub fn length(&self) -> f64 {
+        self.lengths().sum()
+    }
+
     /// Small rectangles that together cover the route.
     pub(crate) fn boxes(&self) -> Vec<Rect> {
         let count = 24 * (self.0.len() / 3) as u32;
@@ -195,14 +208,17 @@ impl Route {
         (0..count).map(|index| dot(index).union(dot(index + 1))).collect()
     }
 
-    /// The point at a fraction of the route. Each segment takes an equal share.
+    /// The point at a fraction of the route. Each segment takes a share by its length.
     pub fn at(&self, part: f64) -> Point {
-        let segments = self.0.len() / 3;
-        let scaled = part.clamp(0.0, 0.999_9) * segments as f64;
-        let Some(&[a, b, c, d]) = self.0.get(scaled as usize * 3..scaled as usize * 3 + 4) else {
-            return self.end();
-        };
-        let t = scaled.fract();
+        let mut rest = part.clamp(0.0, 0.999_9) * self.length();
+        let found = self.lengths().enumerate().find(|&(_, length)| {
+            rest -= length;
+            rest < 0.0
+        });
+        let Some((index, length)) = found else { return self.end() };
+
+        let [a, b, c, d] = [0, 1, 2, 3].map(|offset| self.0[3 * index + offset]);
+        let t = 1.0 + rest / length;
         let (ab, bc, cd) = (a.lerp(b, t), b.lerp(c, t), c.lerp(d, t));
         ab.lerp(bc, t).lerp(bc.lerp(cd, t), t)
     }

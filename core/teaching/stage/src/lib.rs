@@ -17,6 +17,8 @@
 //! | the place of a card, an arrow or a label | `layout/` |
 //! | the rows of a card, and their words | `rows/`, one file for each layer |
 //! | elements, classes and the words of other labels | `draw/` |
+//! | keys, cables, walls, crowns and votes | `draw/`, one file for each thing |
+//! | what a node says in its bubble | `belief_words.rs` |
 //! | the shop's card, chart and lanes | `draw/shop/` |
 //! | the rows that a moment marks | `rows/changes.rs` |
 //! | a failover's phases, and the replication stream | `draw/phases.rs`, `draw/stream.rs` |
@@ -28,6 +30,7 @@
 
 #![warn(missing_docs)]
 
+mod belief_words;
 pub mod comparison;
 mod cover;
 mod description;
@@ -50,7 +53,7 @@ mod units;
 
 pub use cover::Cover;
 pub use draw::{
-    Drawing, Lane, NodeCard, Picture, Sides, dotted_slots, placement_panel, shapes,
+    Cargo, Drawing, Lane, NodeCard, Picture, Sides, dotted_slots, placement_panel, shapes,
     visible_messages,
 };
 pub use failover_sentence::failover_sentence;

@@ -27,7 +27,7 @@ impl LinkTarget {
         if stage.faults.len() < stage.nodes.len() {
             for fault in &stage.faults {
                 let Some((from, to)) = spots(fault.from, fault.to) else { continue };
-                let path = routes::between(layout, from, to).path();
+                let path = routes::cable(layout, from, to).path();
                 targets.push(LinkTarget { ends: (fault.from, fault.to), path });
             }
         }
@@ -35,7 +35,7 @@ impl LinkTarget {
         for node in stage.nodes.iter().filter(|_| !layout.has_zones) {
             let RoleOnStage::Replica { of: Some(master) } = node.role else { continue };
             let Some((from, to)) = spots(master, node.port) else { continue };
-            let path = routes::replication(layout, from, to).path();
+            let path = routes::cable(layout, from, to).path();
             targets.push(LinkTarget { ends: (master, node.port), path });
         }
         targets

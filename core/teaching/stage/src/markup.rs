@@ -77,6 +77,7 @@ attributes! {
     DataFail = "data-fail",
     DataFrom = "data-from",
     DataKey = "data-key",
+    DataLink = "data-link",
     DataMessage = "data-message",
     DataPfail = "data-pfail",
     DataPort = "data-port",

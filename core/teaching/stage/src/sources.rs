@@ -3,6 +3,7 @@
 use hashslot_base::{Layer, Layers, Slot};
 use hashslot_lesson::format::{LookTarget, Staging};
 use hashslot_message::{Locale, Message};
+use hashslot_view::scene::things::{Belief, KeyWay, NodeTiles};
 use hashslot_view::scene::{self, Change, Moment, Scene, Stream};
 use hashslot_view::{NodeOnStage, ProcessStatus, SlotArc, Stage};
 
@@ -33,10 +34,15 @@ pub struct TaskOverlay {
     pub hides_slots: bool,
     /// Whether time stands still until the learner's next move.
     pub is_waiting: bool,
-    /// Whether each card says what its node hears, as in an experiment.
+    /// Whether the picture is that of a chapter, where cards without keys show their nodes' tables.
     pub shows_witnesses: bool,
     /// The "click here" prompts shown on node cards, at most one per node.
     pub invitations: Vec<Invitation>,
+    /// The cables that a click cuts, by the ports at their ends.
+    pub cables: Vec<(u16, u16)>,
+    /// The node whose `cables` are all drawn. Otherwise only replication links are, so that the
+    /// picture does not say which cable matters.
+    pub selected: Option<u16>,
 }
 
 /// A row on a node's card that prompts the learner to click the node.
@@ -195,6 +201,31 @@ impl<'a> Sources<'a> {
     /// Whether no layer shows what the nodes hold or believe: only clients and messages.
     pub(crate) fn has_bare_cards(&self) -> bool {
         self.layers.iter().all(|layer| matches!(layer, Layer::Clients | Layer::Messages))
+    }
+
+    /// Whether the picture is about gossip, so that each card is its node's table.
+    pub(crate) fn has_tables(&self) -> bool {
+        self.has_bare_cards() && self.level.is_some_and(|level| level.shows_witnesses)
+    }
+
+    /// The keys of node `port` as tiles, unless the layout has none, or a prediction hides them.
+    pub(crate) fn tiles_of(&self, port: u16) -> Option<&'a NodeTiles> {
+        self.scene.things.tiles_of(port).filter(|_| self.layout.has_tiles && self.cover.is_none())
+    }
+
+    /// The way of the lesson's key, if the keys are tiles.
+    pub(crate) fn way(&self) -> Option<&'a KeyWay> {
+        self.scene.things.way.as_ref().filter(|way| self.tiles_of(way.asked).is_some())
+    }
+
+    /// The belief of node `port`, unless rows show it in detail, or a prediction hides it.
+    pub(crate) fn belief_of(&self, port: u16) -> Option<Belief> {
+        let has_rows = self.layers.has(Layer::Opinions) || self.changes_at(port).next().is_some();
+        let belief = self.scene.things.belief_of(port);
+        let is_topic = |it: &Belief| {
+            self.has_tables() || !matches!(it, Belief::Learned { .. } | Belief::LacksOwner { .. })
+        };
+        belief.filter(is_topic).filter(|_| !has_rows && self.cover.is_none())
     }
 
     /// The moment that the caption tells; `None` in a plain picture, which has its own captions.

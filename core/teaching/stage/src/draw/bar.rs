@@ -2,13 +2,15 @@
 
 use hashslot_base::{Layer, Slot, SlotRange};
 use hashslot_message::{Arg, Message, message};
+use hashslot_view::scene::things::KeyWay;
 use hashslot_view::scene::{KeyFocus, MessageKind, MigrationPhase};
 use hashslot_view::{ProcessStatus, SlotArc, Stage, owner_in};
 
 use super::shapes::{circle, decorative, group, path, rect, text};
-use super::shop::lane_x;
+use super::shop::{hot_slot, lane_x};
 use crate::geometry::{Point, Rect, Route, px};
 use crate::layout::labels::Labels;
+use crate::layout::routes;
 use crate::markup::{Attribute, Element, Markup};
 use crate::observed::{ObservedCluster, ObservedNode};
 use crate::units::slots_name;
@@ -202,7 +204,16 @@ fn funnel(sources: &Sources, arc: &SlotArc, area: Rect, is_tangled: bool) -> Opt
     let layout = sources.layout;
     let has_funnels =
         layout.is_one_band && !layout.has_zones && sources.visible_ring().len() <= FUNNELS_MAX;
-    let card = layout.spots.get(&arc.owner?).filter(|spot| has_funnels && spot.row == 0)?.area;
+    let spot = *layout.spots.get(&arc.owner?).filter(|_| has_funnels)?;
+    if spot.row > 0 {
+        // An owner that a failover has crowned stays in its row, so the pipe goes around.
+        let start = Point::new(lane_x(sources, arc.slots), area.bottom);
+        let route = routes::down_to(layout, start, spot);
+        let width = (layout.gutter - 4.0).clamp(2.0, 8.0);
+        return Some(path(&["pipe"], route.path()).with(Attribute::StrokeWidth, px(width)));
+    }
+
+    let card = spot.area;
     if is_tangled {
         let start = Point::new(lane_x(sources, arc.slots), area.bottom);
         let end = Point::new(start.x.clamp(card.x_at(0.2), card.x_at(0.8)), card.top);
@@ -283,12 +294,21 @@ fn chosen_pins(sources: &Sources) -> Vec<Pin> {
     let has_keys = sources.level.is_some() || is_exchange && sources.layers.has(Layer::Keys);
     let keys = scene.focus.iter().filter(|_| has_keys).map(|key| key_pin(sources, key));
     let shop = scene.shop.as_ref().filter(|_| sources.layout.shop.is_some());
-    let hot = shop.and_then(|shop| shop.hot_key.as_ref());
-    let hot = hot.and_then(|(key, slot)| {
-        let node = Arg::Node(owner_in(sources.visible_ring(), *slot)?);
-        let label = message!("{key} at {node}", key, node);
-        Some((*slot, [label.clone(), label]))
+    let hot = shop.and_then(|shop| {
+        let slot = hot_slot(shop)?;
+        let node = Arg::Node(owner_in(sources.visible_ring(), slot)?);
+        let label = match &shop.hot_key {
+            Some((key, _)) => message!("{key} at {node}", key, node),
+            None => message!("all keys are in slot {slot}", slot),
+        };
+        Some((slot, [label.clone(), label]))
     });
+    let way = sources.way().map(|KeyWay { key, slot, .. }| {
+        let label = message!("{key} is in slot {slot}", key, slot);
+        (*slot, [label.clone(), label])
+    });
+    let hot = hot.into_iter().chain(way);
+
     let mut pins: Vec<Pin> = Vec::new();
     for pin in open.chain(atomic).filter(|_| !sources.hides_owners()).chain(keys).chain(hot) {
         if pins.len() < PINS_MAX && pins.iter().all(|(slot, _)| *slot != pin.0) {

@@ -5,7 +5,7 @@ use hashslot_view::scene::{ClientCard, ClientRole, Party};
 
 use super::shapes::{group, rect, text, translate};
 use super::{client_overflow, network, row};
-use crate::geometry::{Point, Rect};
+use crate::geometry::{Point, Rect, Size};
 use crate::layout::side_by_side;
 use crate::markup::{Attribute, Element};
 use crate::rows::{self, RenderedRow, clients};
@@ -49,6 +49,9 @@ pub fn cards(sources: &Sources) -> Vec<Client> {
     shown.retain(|client| {
         layout.shop.is_none() || !matches!(client.role, ClientRole::Workload { .. })
     });
+    if shown.iter().any(|client| client.role == ClientRole::Named) {
+        shown.retain(|client| !is_idle_prompt(sources, client));
+    }
     if shown.is_empty() {
         shown.push(&unused);
     }
@@ -72,6 +75,15 @@ pub fn cards(sources: &Sources) -> Vec<Client> {
         Client { shared_by, ..Client::of(sources, client, area) }
     };
     placed.map(card).collect()
+}
+
+/// Whether `client` is the prompt, and has only set a task's scene.
+fn is_idle_prompt(sources: &Sources, client: &ClientCard) -> bool {
+    let party = Party::Client(client.name.clone());
+    sources.level.is_some()
+        && client.role == ClientRole::Prompt
+        && sources.staging.name_of(&client.name).is_none()
+        && sources.messages.iter().all(|sent| sent.from != party && sent.to != party)
 }
 
 /// The `count` most recently used clients, in their original order.
@@ -152,6 +164,11 @@ impl Client {
             .child(rect("frame", Rect::at(0.0, 0.0, width, self.area.height()), padding))
             .child(text(&title, Font::Bold, size + 2.0, Point::new(padding, y), ""))
             .child(text(&note, Font::Sans, size, Point::new(x, y), "note"))
-            .child(row::rows(&self.rows, width, metrics, measure))
+            .child(row::rows(
+                &self.rows,
+                Size { width, height: self.area.height() },
+                metrics,
+                measure,
+            ))
     }
 }

@@ -1,172 +1,102 @@
-//! The lines between nodes: replication links, faults of the network, and partitions.
-
-use std::collections::BTreeSet;
+//! The faults of single network paths, and the ways from clients to their nodes.
 
 use hashslot_lesson::format::LookTarget;
-use hashslot_message::{Arg, Message, message, plural};
-use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, Stage};
+use hashslot_message::{Arg, Message, message};
+use hashslot_view::scene::{ClientRole, Party};
+use hashslot_view::{Fault, ProcessStatus, RoleOnStage};
 
+use super::cables::{self, THIN};
 use super::client_card::Client;
-use super::shapes::{decorative, group, path, pill, rect, text};
-use crate::geometry::{Point, Rect, Route};
+use super::shapes::{decorative, group, path, pill};
+use crate::geometry::{Point, Rect};
 use crate::layout::labels::Labels;
 use crate::layout::routes;
-use crate::rows::{LinkState, Tone};
-use crate::{Density, Font, Layout, Markup, Sources, hue_class};
+use crate::{Layout, Markup, Sources, hue_class};
 
 /// The maximum number of network faults drawn. Others appear only in the text alternative.
 const FAULTS_MAX: usize = 6;
 
-/// Draws an arrow from each master to its replicas, with the state of the link. Returns the arrows
-/// and the labels separately.
-pub fn replication(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup, Markup) {
-    let link = |node: &NodeOnStage| {
-        let RoleOnStage::Replica { of: Some(master) } = node.role else { return None };
-        let (from, to) = (*layout.spots.get(&master)?, *layout.spots.get(&node.port)?);
-        let route = routes::replication(layout, from, to);
-        let state = LinkState::of(sources, node);
-        let tone = state.as_ref().map_or(Tone::Plain, |state| state.tone);
-        // A solid arrow would say that a covered link is in sync.
-        let is_unknown = sources.observed_node(node.port).is_some_and(|node| node.link.is_none())
-            || tone == Tone::Plain && LinkState::is_covered(sources, node);
-        let size = layout.metrics.font - 0.5;
-        let mut place = |label: &Message, must_be_clear: bool| {
-            let label = sources.render(label);
-            let width = sources.measure.width(Font::Sans, &label, size);
-            let y = to.area.top - size - 2.0;
-            let places = match to.row == from.row + 1 {
-                true => [1.0, -1.0].map(|side| to.area.x_at(0.5) + side * (9.0 + width / 2.0)),
-                false => [to.area.left + 4.0 + width / 2.0, to.area.right - 4.0 - width / 2.0],
-            };
-            let (places, extent) = (places.map(|x| Point::new(x, y)), (width, size + 3.0));
-            let area = match must_be_clear {
-                true => labels.place_clear(extent, places, None),
-                false => labels.place(extent, places),
-            };
-            Some(text(&label, Font::Sans, size, area?.centre(), "middle"))
-        };
-        // Use the long label if no arrow crosses it, else the short one. If both are crossed, label
-        // only a link in an abnormal state.
-        let label = state.filter(|_| sources.has_link_labels()).and_then(|state| {
-            let clear = place(&state.label, true).or_else(|| place(&state.short, true));
-            clear.or_else(|| (tone != Tone::Plain).then(|| place(&state.short, false)).flatten())
-        });
-        labels.avoid(&route);
-        let unknown = if is_unknown { "unknown" } else { "" };
-        let link = || group(&["follows", hue_class(to.hue), tone.class(), unknown]);
-        let arrow =
-            link().child(path(&["line"], route.path())).child(path(&["tip"], route.head(8.0)));
-        Some((arrow, label.map(|label| link().child(label))))
-    };
-    // Omit replication arrows when nodes are grouped by zone, where they would cross other cards.
-    let has_arrows = layout.density == Density::Cards && !layout.has_zones;
-    let nodes = sources.stage.nodes.iter().filter(|_| has_arrows);
-    let (arrows, states): (Vec<_>, Vec<_>) = nodes.filter_map(link).unzip();
-    (decorative(arrows), decorative(states.into_iter().flatten()))
-}
-
-/// In a level without a shop, draws a lane from each client to the master that it is connected to.
+/// In a level without a shop, draws a lane from each client without arrows to its node.
 pub fn connections(sources: &Sources, layout: &Layout, clients: &[Client]) -> Markup {
     let is_shown = sources.level.is_some()
         && layout.shop.is_none()
         && layout.network.is_none()
         && !sources.hides_owners();
+    let is_idle = |client: &&Client| {
+        let party = Party::Client(client.id.clone());
+        let has_arrow = sources.messages.iter().any(|sent| sent.from == party || sent.to == party);
+        client.cut_from.is_empty() && !has_arrow
+    };
+    // Beside the people of a story, the prompt is only the learner's tool.
+    let has_people = sources.scene.clients.iter().any(|card| card.role == ClientRole::Named);
+
     let lane = |client: &Client| {
         let card = sources.scene.clients.iter().find(|card| card.name == client.id)?;
+        if has_people && card.role == ClientRole::Prompt {
+            return None;
+        }
+
         let node = sources.node(card.node?).filter(|node| node.truth != ProcessStatus::Gone)?;
-        let spot = layout.spots.get(&node.port).filter(|spot| spot.row == 0)?;
-        let route = Route::from(Point::new(client.area.x_at(0.5), client.area.bottom))
-            .descend(Point::new(spot.area.x_at(0.5), layout.bar.top));
+        let spot = *layout.spots.get(&node.port)?;
+        let start = Point::new(client.area.x_at(0.5), client.area.bottom);
+        let route = routes::down_to(layout, start, spot);
         Some(path(&["road", "connection", hue_class(spot.hue)], route.path()))
     };
-    let idle = clients.iter().filter(|client| client.cut_from.is_empty());
-    decorative(idle.filter(|_| is_shown && sources.messages.is_empty()).filter_map(lane))
+    decorative(clients.iter().filter(is_idle).filter(|_| is_shown).filter_map(lane))
 }
 
-/// Draws the network faults and the links that the lesson highlights. Returns the lines and the
+/// Draws the faulty paths, and the links that the lesson highlights. Returns the lines and the
 /// labels separately.
-pub fn faults(
-    sources: &Sources,
-    layout: &Layout,
-    clients: &[Client],
-    labels: &mut Labels,
-) -> (Markup, Markup) {
-    let stage = sources.stage;
+pub fn faults(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup, Markup) {
     let (mut lines, mut pills) = (Vec::new(), Vec::new());
-    let sides = if stage.seen_by.is_none() { partition(stage) } else { Vec::new() };
-    // The largest side of a partition gets no outline, since it is all the remaining nodes.
-    for side in sides.iter().rev().skip(1) {
-        let outlines = outlines(layout, side);
-        let label = match layout.is_narrow() || sources.level.is_some() {
-            true => message!("cut off"),
-            false => plural!(
-                stage.nodes.len(),
-                "network split: {part} of {count} node",
-                "network split: {part} of {count} nodes",
-                part = side.len()
-            ),
-        };
-        pills.extend(outlines.first().and_then(|area| {
-            let edge = |part| Point::new(area.x_at(part), area.bottom + labels.font - 3.0);
-            let route = Route::from(edge(0.1)).descend(edge(0.9));
-            labels.pill(&sources.render(&label), &route)
-        }));
-        lines.extend(outlines.into_iter().map(|area| rect("split", area, 14.0)));
-        lines.extend(clients.iter().filter_map(|client| enclosed(layout, client, side)));
+
+    for (fault, label) in single_faults(sources) {
+        let Some(route) = cables::route(layout, fault.from, fault.to) else { continue };
+        if fault.is_cut {
+            lines.push(group(&["bus", "severed"]).child(cables::broken(&route, THIN)));
+            labels.reserve(Rect::around(route.at(0.5), 20.0, 20.0));
+        } else {
+            lines.push(path(&["cut"], route.path()));
+        }
+        pills.extend(labels.pill(&sources.render(&label), &route));
     }
-    let highlighted = sources.highlights.iter().filter_map(|target| match target {
-        LookTarget::Link(one, other) => Some((one.number(), other.number(), None)),
-        _ => None,
-    });
-    let faults = single_faults(sources, &sides).map(|(from, to, label)| (from, to, Some(label)));
-    for (from, to, label) in faults.chain(highlighted) {
-        let Some((&from, &to)) = layout.spots.get(&from).zip(layout.spots.get(&to)) else {
-            continue;
-        };
-        let route = routes::between(layout, from, to);
-        lines.push(path(&[if label.is_some() { "cut" } else { "pointed" }], route.path()).into());
-        pills.extend(label.and_then(|label| labels.pill(&sources.render(&label), &route)));
+
+    for target in sources.highlights {
+        let LookTarget::Link(one, other) = target else { continue };
+        let route = cables::route(layout, one.number(), other.number());
+        lines.extend(route.map(|route| path(&["pointed"], route.path())));
     }
+
     let faults = || group(&["faults", "tone-bad"]).decorative();
     (faults().children(lines).into(), faults().children(pills.iter().map(pill)).into())
 }
 
-/// Extends the outline of a partition's `side` to a client that reaches only that side.
-fn enclosed(layout: &Layout, client: &Client, side: &[u16]) -> Option<Markup> {
-    let is_inside =
-        layout.spots.keys().all(|port| side.contains(port) != client.cut_from.contains(port));
-    let spots = side.iter().filter(|_| is_inside).filter_map(|port| layout.spots.get(port));
-    let nearest = *spots.min_by_key(|spot| spot.row)?;
-    let route = routes::to_node(layout, client.area, nearest, false);
-    let outline =
-        rect("split", client.area.grown(if layout.is_narrow() { 3.0 } else { 6.0 }), 14.0);
-    Some(Markup::List(vec![
-        path(&["corridor", hue_class(nearest.hue)], route.path()).into(),
-        outline,
-    ]))
-}
-
-/// Returns the endpoints and label of each network fault that needs its own line: one not already
-/// drawn as a partition (`sides`) or on a replication link. A two-way fault is listed once.
-fn single_faults(
-    sources: &Sources,
-    sides: &[Vec<u16>],
-) -> impl Iterator<Item = (u16, u16, Message)> {
+/// The faults that need their own lines, with their labels: those that neither a wall nor a
+/// replication link shows. A two-way fault is listed once.
+fn single_faults<'a>(sources: &'a Sources) -> impl Iterator<Item = (&'a Fault, Message)> {
     let stage = sources.stage;
-    let side = |port: u16| sides.iter().position(|side| side.contains(&port));
     let follows = move |one, other| {
         sources.node(one).is_some_and(|node| node.role == RoleOnStage::Replica { of: Some(other) })
     };
-    let labelled = move |fault: &Fault| {
+
+    let labelled = move |fault: &'a Fault| {
         let Fault { from, to, is_cut, .. } = *fault;
         let back = stage.faults.iter().find(|back| (back.from, back.to) == (to, from));
         let is_mutual = back.is_some_and(|back| effect(back) == effect(fault));
-        let is_on_link = is_cut && (follows(to, from) || is_mutual && follows(from, to));
-        (!is_on_link && (!is_mutual || from < to))
-            .then(|| (from, to, fault_label(fault, is_mutual)))
+
+        // A plain picture shows a slow link as a narrow cable, without its milliseconds.
+        let has_shape = is_cut || sources.is_plain() && fault.drops.is_empty();
+        let is_on_link = follows(to, from) || is_mutual && follows(from, to);
+        if has_shape && is_on_link && cables::has_links(sources.layout) || is_mutual && from > to {
+            return None;
+        }
+
+        let is_obvious = is_cut && is_mutual && sources.is_plain();
+        Some((fault, if is_obvious { message!("cut") } else { fault_label(fault, is_mutual) }))
     };
-    let is_drawn =
-        move |fault: &&Fault| stage.seen_by.is_none() && side(fault.from) == side(fault.to);
+    let is_drawn = move |fault: &&Fault| {
+        stage.seen_by.is_none() && !sources.scene.things.are_apart(fault.from, fault.to)
+    };
     stage.faults.iter().filter(is_drawn).filter_map(labelled).take(FAULTS_MAX)
 }
 
@@ -191,56 +121,13 @@ fn fault_label(fault: &Fault, is_mutual: bool) -> Message {
     }
 }
 
-/// One outline around a group, or one around each of its nodes if other nodes lie between them.
-fn outlines(layout: &Layout, group: &[u16]) -> Vec<Rect> {
-    let margin = (layout.gutter / 2.0 - 1.0).clamp(1.0, 7.0);
-    let areas: Vec<Rect> =
-        group.iter().filter_map(|&port| Some(layout.area(port)?.grown(margin))).collect();
-    let Some(whole) = areas.iter().copied().reduce(Rect::union) else { return areas };
-    let mut others = layout.spots.iter().filter(|(port, _)| !group.contains(port));
-    if others.any(|(_, spot)| spot.area.overlaps(whole)) { areas } else { vec![whole] }
-}
-
-/// Returns the ports on each side of a network partition, smallest side first. Empty if the cut
-/// paths do not split the nodes into separate groups.
-fn partition(stage: &Stage) -> Vec<Vec<u16>> {
-    let cuts: BTreeSet<(u16, u16)> = stage
-        .faults
-        .iter()
-        .filter(|fault| fault.is_cut)
-        .map(|fault| (fault.from, fault.to))
-        .collect();
-    let is_cut = |one, other| cuts.contains(&(one, other)) && cuts.contains(&(other, one));
-    let mut groups: Vec<Vec<u16>> = Vec::new();
-    for node in stage.nodes.iter().filter(|_| !cuts.is_empty()) {
-        match groups.iter_mut().find(|group| group.iter().any(|&member| !is_cut(member, node.port)))
-        {
-            Some(group) => group.push(node.port),
-            None => groups.push(vec![node.port]),
-        }
-    }
-    let is_isolated = |group: &Vec<u16>| {
-        let mut others = groups.iter().filter(|other| *other != group).flatten();
-        others.all(|&other| group.iter().all(|&one| is_cut(one, other)))
-    };
-    if groups.len() < 2 || !groups.iter().all(is_isolated) {
-        return Vec::new();
-    }
-
-    // Of two equal sides, the one with fewer owners of slots is the one that is cut off.
-    let owns = |port: &&u16| stage.ring.iter().any(|arc| arc.owner == Some(**port));
-    groups.sort_by_key(|group| (group.len(), group.iter().filter(owns).count()));
-    groups
-}
-
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::tests::Run;
 
     #[test]
     fn only_cuts_that_isolate_a_group_are_a_partition() {
-        let sides = |line| partition(&Run::of(3, 1, &[line]).stage);
+        let sides = |line| Run::of(3, 1, &[line]).scene.things.sides;
         assert_eq!(sides("$ partition 7000 7003 | 7001 7002 7004 7005")[0], [7000, 7003]);
         assert!(sides("$ cut 7000 <-> 7001").is_empty());
     }

@@ -1,11 +1,12 @@
 //! Draws messages as labelled arrows.
 
 use hashslot_base::{Layer, Layers};
-use hashslot_message::{message, plural};
-use hashslot_view::scene::{Message, MessageKind, Party, Scene};
+use hashslot_message::{Message as Label, message, plural};
+use hashslot_sim::client::Redirect;
+use hashslot_view::scene::{Message, MessageKind, Party, RedirectReply, Scene};
 
 use super::client_card::Client;
-use super::shapes::{cross, decorative, group, path, pill};
+use super::shapes::{cross, decorative, flying, group, path, pill};
 use crate::geometry::{Point, Rect, Route};
 use crate::layout::labels::{Labels, Pill};
 use crate::layout::routes;
@@ -59,8 +60,8 @@ pub struct Routed<'a> {
     message: &'a Message,
     /// The arrow's label; `None` if another arrow of the same broadcast carries the label.
     label: Option<String>,
-    /// The place of a request or reply among the hops of its command.
-    number: Option<u32>,
+    /// The first word of a request or reply, for which an earlier hop may still have room.
+    gist: Option<String>,
     pub route: Route,
     /// Whether it is a hop before the last request and reply, which is drawn faintly.
     is_earlier: bool,
@@ -79,8 +80,8 @@ pub fn drawn<'a>(sources: &Sources<'a>) -> &'a [Message] {
     }
 }
 
-/// Computes each message's arrow path and label. A narrow stage shows only the last two requests
-/// and replies.
+/// Computes each message's arrow path and label. A narrow stage shows only the last request and
+/// reply, and the redirect that led to them.
 pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) -> Vec<Routed<'a>> {
     let messages = drawn(sources);
     let is_exchange =
@@ -96,6 +97,11 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
             let code = label.find(|letter: char| !letter.is_ascii_uppercase());
             label.truncate(code.filter(|&length| length >= 3).unwrap_or(label.len()));
         }
+        if let Some(redirect) = message.redirect.as_ref().filter(|_| sources.is_plain()) {
+            label = sources.render(&reason(redirect));
+        }
+        let gist = label.split([' ', ':']).next().unwrap_or_default().to_owned();
+
         let label = if is_crowded { label.replace("127.0.0.1:", ":") } else { label };
         let label = Some(match is_exchange && !layout.is_narrow() {
             true => sources.render(&message!("{number} \u{b7} {label}", number, label)),
@@ -113,8 +119,11 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
         let is_pending = message.is_uncounted;
         Some(Routed {
             message,
-            label: label.filter(|_| !(is_pending && sources.is_plain())),
-            number: is_exchange.then_some(number),
+            // A vote on its way is a token, and a task's caption names a write.
+            label: label.filter(|_| {
+                !(is_pending && (sources.is_plain() || message.kind == MessageKind::Vote))
+            }),
+            gist: is_exchange.then_some(gist),
             route,
             is_pending,
             is_earlier: is_exchange
@@ -128,10 +137,21 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
         if sources.scene.circle.is_some() {
             routed.retain(|arrow| arrow.message.kind == MessageKind::Redirect);
         }
-        routed.drain(..routed.len().saturating_sub(2));
+        // The reason for a detour stays in view after the detour.
+        let last = routed.len().saturating_sub(2);
+        let redirect = routed.iter().rposition(|it| it.message.kind == MessageKind::Redirect);
+        routed.drain(..redirect.filter(|&at| at + 1 == last).unwrap_or(last));
     }
     label_broadcasts_once(&mut routed);
     routed
+}
+
+/// A redirect in the words of a task.
+fn reason(RedirectReply { kind, target: node, .. }: &RedirectReply) -> Label {
+    match kind {
+        Redirect::Moved => message!("MOVED: go to {node}", node),
+        Redirect::Ask => message!("ASK: try {node} once", node),
+    }
 }
 
 /// Of the arrows that carry the same words from one node, only the longest keeps its label: its
@@ -165,9 +185,21 @@ pub fn draw(routed: &[Routed], labels: &mut Labels) -> (Markup, Markup) {
     }
     let pills = all_labels(routed, labels).unwrap_or_else(|| newest_labels(routed, labels));
     let pills = pills.iter().map(|(message, placed)| {
-        keyed_group(message).with(Attribute::DataWhat, &message.text).child(pill(placed))
+        let label = keyed_group(message).with(Attribute::DataWhat, &message.text);
+        let own = routed.iter().find(|arrow| arrow.message == *message);
+        match own.filter(|_| message.kind == MessageKind::Keys) {
+            Some(arrow) => label.child(crossing_keys(placed, &arrow.route)),
+            None => label.child(pill(placed)),
+        }
     });
     (decorative(routed.iter().map(arrow)), decorative(pills))
+}
+
+/// Draws the keys of a MIGRATE as a tile that flies from the start of `route`.
+fn crossing_keys(placed: &Pill, route: &Route) -> Element {
+    let centre = placed.area.centre();
+    let tile = pill(&Pill { area: placed.area.moved(-centre.x, -centre.y), ..placed.clone() });
+    flying(placed.text.clone(), (route.at(0.0), centre), tile)
 }
 
 /// Places every label clear of the other arrows, oldest first, so that a further hop seldom moves
@@ -183,15 +215,15 @@ fn all_labels<'a>(routed: &[Routed<'a>], labels: &mut Labels) -> Option<Vec<(&'a
     Some(pills)
 }
 
-/// Gives the room to the newest labels. An earlier hop without a clear place keeps its number.
+/// Gives the room to the newest labels. An earlier hop without a clear place keeps its first word,
+/// and a redirect all its words.
 fn newest_labels<'a>(routed: &[Routed<'a>], labels: &mut Labels) -> Vec<(&'a Message, Pill)> {
     let mut pills = Vec::new();
     for arrow in routed.iter().rev() {
         let Some(label) = &arrow.label else { continue };
-        let pill = labels.clear_pill(label, &arrow.route).or_else(|| match arrow.number {
-            Some(number) if !pills.is_empty() => {
-                labels.clear_pill(&number.to_string(), &arrow.route)
-            }
+        let is_minor = !pills.is_empty() && arrow.message.kind != MessageKind::Redirect;
+        let pill = labels.clear_pill(label, &arrow.route).or_else(|| match &arrow.gist {
+            Some(gist) if is_minor => labels.clear_pill(gist, &arrow.route),
             _ => labels.pill(label, &arrow.route),
         });
         pills.extend(pill.map(|pill| (arrow.message, pill)));

@@ -4,8 +4,11 @@
 //! above the cards.
 
 mod bar;
+mod bubbles;
+mod cables;
 mod client_card;
 mod client_overflow;
+mod crowns;
 mod hash_ring;
 mod links;
 pub(crate) mod messages;
@@ -22,6 +25,8 @@ mod shop;
 mod sides;
 mod silences;
 pub(crate) mod stream;
+mod tiles;
+mod walls;
 mod zones;
 
 pub use bar::dotted_slots;
@@ -30,6 +35,6 @@ pub use node_card::NodeCard;
 pub(crate) use node_card::role_name;
 pub use picture::{Drawing, Picture};
 pub use placement::placement_panel;
-pub use shop::Lane;
 pub(crate) use shop::chart::draw as day_chart;
+pub use shop::{Cargo, Lane};
 pub use sides::Sides;

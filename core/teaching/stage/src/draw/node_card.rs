@@ -10,7 +10,8 @@ use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
 use super::row;
 use super::shapes::{group, head, rect, text, translate};
-use crate::geometry::{Point, Rect};
+use super::tiles::TileGrid;
+use crate::geometry::{Point, Rect, Size};
 use crate::layout::LABELLED_MIN;
 use crate::markup::{Attribute, Element, Markup};
 use crate::observed::{Contact, ObservedNode};
@@ -42,6 +43,8 @@ pub struct NodeCard {
     /// The text at the right of the card's header, as `[long form, short form]`.
     note: [String; 2],
     rows: Vec<RenderedRow>,
+    /// The keys, which fill the room between the header and the rows.
+    tiles: Option<TileGrid>,
     hue: Option<u16>,
     role: RoleOnStage,
     /// The actual process state; `None` in another node's view, and for a real node.
@@ -82,9 +85,23 @@ impl NodeCard {
         let least = usize::from(can_grow && is_needed);
 
         let room = if is_tile { 0 } else { metrics.rows(spot.area.height()).max(least) };
-        let mut rows = rows::most_important(&all, room);
+
+        // In a task the keys are the subject, so the rows leave them half of the card.
+        let keys = sources.tiles_of(node.port).filter(|_| !is_tile && room > 0);
+        let kept = if keys.is_some() && sources.is_plain() { room - room / 2 } else { room };
+        let mut rows = rows::most_important(&all, kept);
         let unseen = rows::mark_hidden_keys(sources, &all, &mut rows, node.keys);
-        let height = if is_tile { spot.area.height() } else { metrics.height(rows.len()) };
+
+        let free = Rect {
+            left: metrics.padding - 1.5,
+            right: spot.area.width() - metrics.padding + 1.5,
+            top: metrics.header + metrics.padding / 2.0,
+            bottom: spot.area.height() - metrics.padding / 2.0 - rows.len() as f64 * metrics.pitch,
+        };
+        let tiles = keys.and_then(|keys| TileGrid::of(sources, keys, free, rows.len()));
+        let is_full = is_tile || tiles.is_some();
+        let height = if is_full { spot.area.height() } else { metrics.height(rows.len()) };
+
         let observed = sources.observed_node(node.port);
         let flagged = |flags: [Opinion; 2]| {
             if let Some(node) = observed {
@@ -116,6 +133,7 @@ impl NodeCard {
             subtitle: name.unwrap_or_else(|| sources.render(&role)),
             note: note.unwrap_or_default(),
             rows,
+            tiles,
             hue: spot.hue,
             role: node.role,
             truth,
@@ -147,6 +165,7 @@ impl NodeCard {
             subtitle: String::new(),
             note: Default::default(),
             rows,
+            tiles: None,
             hue: None,
             truth: None,
             flagged_by: Default::default(),
@@ -219,12 +238,20 @@ impl NodeCard {
             return self.tile(whole, measure);
         }
         let (radius, width) = (self.metrics.padding, whole.width());
-        let head = match self.rows.is_empty() {
+        let head = match self.rows.is_empty() && self.tiles.is_none() {
             true => rect("head", whole, radius),
             false => head(width, self.metrics.header, radius).into(),
         };
-        let rows = row::rows(&self.rows, width, self.metrics, measure);
-        Markup::List(vec![rect("frame", whole, radius), head, self.header(measure).into(), rows])
+        let rows =
+            row::rows(&self.rows, Size { width, height: whole.height() }, self.metrics, measure);
+        let tiles = self.tiles.as_ref().map(TileGrid::draw).into();
+        Markup::List(vec![
+            rect("frame", whole, radius),
+            head,
+            self.header(measure).into(),
+            tiles,
+            rows,
+        ])
     }
 
     fn tile(&self, whole: Rect, measure: &dyn TextMeasure) -> Markup {

@@ -8,7 +8,10 @@ use super::client_card::{self, Client};
 use super::pen::Pen;
 use super::shapes::{decorative, group, rect};
 use super::shop::{self, Lane, ShopCard};
-use super::{NodeCard, bar, links, messages, moves, network, phases, silences, stream, zones};
+use super::{
+    NodeCard, bar, bubbles, cables, crowns, links, messages, moves, network, phases, silences,
+    stream, walls, zones,
+};
 use crate::geometry::{Point, Rect, Route, Size};
 use crate::layout::labels::Labels;
 use crate::layout::side_by_side;
@@ -89,7 +92,7 @@ impl Picture {
         }
         let has_clients = layout.clients.height() > 0.0;
         let clients = if has_clients { client_card::cards(sources) } else { Vec::new() };
-        let lanes = if sources.has_curtain() { Vec::new() } else { shop::lanes(sources) };
+        let lanes = if sources.has_curtain() { Vec::new() } else { shop::lanes(sources, &layout) };
         let shop = ShopCard::of(sources);
         Picture { layout, shop, lanes, clients, cards, details: details(sources) }
     }
@@ -171,12 +174,22 @@ impl Picture {
 
         let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
         let pins = bar.map(|_| bar::pins(sources, layout, &mut labels));
-        let (replication, link_labels) = links::replication(sources, layout, &mut labels);
-        let (faults, fault_labels) = links::faults(sources, layout, &self.clients, &mut labels);
+        let crowns = crowns::draw(sources, layout, &mut labels);
+        let (cuttable, scissors) = cables::cuttable(sources, layout, &mut labels);
+        let (replication, link_labels) = cables::replication(sources, layout, &mut labels);
+        let tokens = crowns::tokens(sources, layout, &mut labels);
+        let way = shop::way(sources, &self.lanes, &mut labels);
+
+        // A task has no captions for beliefs, so there they come before the labels of lines.
+        let first_bubbles = sources.is_plain().then(|| bubbles::draw(sources, layout, &mut labels));
+        let (walls, wall_labels) = walls::draw(sources, layout, &self.clients, &mut labels);
+        let (faults, fault_labels) = links::faults(sources, layout, &mut labels);
         let (moves, move_labels) = moves::draw(sources, &moving, &mut labels);
         let (arrows, arrow_labels) = messages::draw(&routed, &mut labels);
         let circle = messages::circle(sources, &self.clients, &mut labels);
+        let bubbles = first_bubbles.unwrap_or_else(|| bubbles::draw(sources, layout, &mut labels));
         let (silences, silence_labels) = silences::draw(sources, &silences, &mut labels);
+        let hint = cables::hint(sources, layout, &mut labels);
 
         let clients = self.clients.iter().map(|client| client.draw(metrics, measure));
         let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
@@ -196,9 +209,13 @@ impl Picture {
             frames.into(),
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),
+            cables::pings(sources, layout),
             replication,
             packets,
+            walls,
+            walls::barriers(sources, layout),
             faults,
+            cuttable,
             silences,
             moves,
             arrows,
@@ -209,11 +226,18 @@ impl Picture {
             pins.into(),
             ports,
             link_labels,
+            crowns,
+            wall_labels,
             fault_labels,
+            way.into(),
+            bubbles,
+            tokens,
             move_labels,
             silence_labels,
             arrow_labels,
             circle.into(),
+            scissors,
+            hint.into(),
             strip.into(),
             phases.into(),
         ]);
@@ -241,7 +265,8 @@ fn with_lane(sources: &Sources, port: u16, mut spot: Placement) -> Placement {
         matches!(change, Change::Flag { told_by: None, .. } | Change::Reports { .. })
     };
     let rows_min = if sources.changes_at(port).any(is_count) { 4 } else { 2 };
-    let is_master = spot.row == 0 && layout.density == Density::Cards && !layout.has_zones;
+    let has_gap = sources.level.is_some() && layout.gap >= 2.0 * layout.metrics.pitch;
+    let is_master = spot.row == 0 && cables::has_links(layout) && !has_gap;
     let below = layout.spots.values().find(|other| other.row == 1);
     if let Some(below) = below.filter(|_| has_arrows && is_master && !sources.stage.ring.is_empty())
     {

@@ -1,24 +1,26 @@
 //! Fits the rows of a card into its width, and draws them.
 
-use super::shapes::{circle, cross, group, path, rect, text};
-use crate::geometry::{Point, Rect, px};
+use super::shapes::{circle, cross, group, path, rect, text, token};
+use super::tiles::draw_tiles;
+use crate::geometry::{Point, Rect, Size, px};
 use crate::markup::{Attribute, Markup};
 use crate::rows::{Kind, RenderedRow, SlotStrip, TableChip, Tone};
 use crate::{Font, Metrics, TextMeasure, hue_class};
 
 /// The minimum width in pixels of a range in a client's slot map, so that one slot is visible.
-const RANGE_WIDTH_MIN: f64 = 6.0;
+const RANGE_WIDTH_MIN: f64 = 10.0;
 
-/// Draws rows below the header of a card whose top left corner is the origin.
+/// Draws rows at the bottom of a card of this size, whose top left corner is the origin.
 pub fn rows(
     rows: &[RenderedRow],
-    width: f64,
+    Size { width, height }: Size,
     metrics: Metrics,
     measure: &dyn TextMeasure,
 ) -> Markup {
     let gap = (metrics.pitch / 7.0).round();
     let row = |(index, row): (usize, &RenderedRow)| {
-        let top = metrics.header + metrics.padding / 2.0 + index as f64 * metrics.pitch + gap / 2.0;
+        let below = (rows.len() - index) as f64 * metrics.pitch;
+        let top = height - metrics.padding / 2.0 - below + gap / 2.0;
         let area =
             Rect::at(metrics.padding, top, width - 2.0 * metrics.padding, metrics.pitch - gap);
         draw(row, area, metrics, measure)
@@ -30,7 +32,11 @@ pub fn rows(
 fn fonts(row: &RenderedRow) -> (Font, Font) {
     match row.kind {
         Kind::Key(_) => (Font::Mono, Font::Mono),
-        Kind::Tag | Kind::Crosses(_) | Kind::Votes(..) => (Font::Bold, Font::Bold),
+        Kind::Answer => (Font::Mono, Font::Bold),
+        Kind::Legend(_) if row.tone != Tone::Plain => (Font::Bold, Font::Bold),
+        Kind::Tag | Kind::Crosses(_) | Kind::Votes { .. } | Kind::Entry(_) => {
+            (Font::Bold, Font::Bold)
+        }
         _ if row.tone == Tone::Plain && !row.is_changed => (Font::Sans, Font::Sans),
         _ => (Font::Sans, Font::Bold),
     }
@@ -53,7 +59,8 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
     if matches!(row.kind, Kind::Count | Kind::Covered) {
         return (measure.choose(name_font, &[&row.name, short], size, room), String::new());
     }
-    if short.trim().is_empty() {
+    // A reply is never shortened in favour of its command.
+    if short.trim().is_empty() || row.kind == Kind::Answer {
         return (String::new(), measure.fit(value_font, &row.value, size, room));
     }
     // Name and value do not both fit. A key's row prefers its name; any other row its value.
@@ -84,16 +91,24 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
         return table;
     }
 
-    let is_boxed = matches!(row.kind, Kind::Tag | Kind::Key(_) | Kind::Covered);
+    let is_boxed = matches!(
+        row.kind,
+        Kind::Tag | Kind::Key(_) | Kind::Covered | Kind::Entry(_) | Kind::Answer
+    );
     let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
-    let (radius, pitch) = (size * 0.55, size * 1.25);
+    let radius = match row.kind {
+        Kind::Votes { .. } => area.height().min(24.0) / 2.0,
+        _ => size * 0.55,
+    };
+    let pitch = 2.0 * radius + 2.0;
     let marks = match row.kind {
-        Kind::Crosses(count) | Kind::Votes(_, count) => {
-            count.min((area.width() * 0.5 / pitch) as u32)
+        Kind::Crosses(count) | Kind::Votes { needed: count, .. } => {
+            count.min((area.width() * 0.6 / pitch) as u32)
         }
         _ => 0,
     };
-    let room = area.width() - 2.0 * inner - f64::from(marks) * pitch;
+    let indent = if matches!(row.kind, Kind::Legend(_)) { size + 4.0 } else { 0.0 };
+    let room = area.width() - 2.0 * inner - f64::from(marks) * pitch - indent;
     let (name, value) = fitted(row, size, room, measure);
     let (name_font, value_font) = fonts(row);
     let mut y = area.centre().y;
@@ -115,17 +130,22 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
             let strip = Rect { left: area.left + taken, top: y - 5.0, bottom: y + 5.0, ..area };
             ("map", "", slot_strip(map, strip))
         }
-        Kind::Votes(votes, _) => {
+        &Kind::Votes { arrived, epoch, .. } => {
             let vote = |index: u32| {
-                let x = area.right - radius - f64::from(marks - 1 - index) * pitch;
-                circle(
-                    &[if index < *votes { "granted" } else { "" }],
-                    Point::new(x, y),
-                    radius - 1.0,
-                )
+                let at = Point::new(area.right - radius - f64::from(marks - 1 - index) * pitch, y);
+                match index < arrived {
+                    true => token(at, radius, epoch),
+                    false => circle(&["socket"], at, radius - 1.0),
+                }
             };
             ("vote-count", "", (0..marks).map(vote).collect())
         }
+        &Kind::Legend(state) => {
+            let sample = draw_tiles(state, &[Point::new(area.left + size / 2.0, y)], size, true);
+            ("legend", "", sample.into())
+        }
+        &Kind::Entry(hue) => ("entry", hue_class(hue), rect("box", area, 6.0)),
+        Kind::Answer => ("answer", "", rect("box", area, 6.0)),
         Kind::Crosses(_) => {
             let centre = |index| Point::new(area.right - radius - f64::from(index) * pitch, y);
             ("crosses", "", (0..marks).map(|index| cross(centre(index), radius)).collect())
@@ -145,7 +165,7 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
     ])
     .child(row.is_changed.then(|| rect("marker", marker.grown(0.5), 5.0)))
     .child(background)
-    .child(text(&name, name_font, size, Point::new(area.left + inner, y), "left"))
+    .child(text(&name, name_font, size, Point::new(area.left + inner + indent, y), "left"))
     .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
     let element = match row.kind {
         Kind::Key(_) => element.with(Attribute::DataRef, format!("key {}", row.name)),

@@ -39,9 +39,43 @@ pub(crate) fn group(classes: &[&str]) -> Element {
 /// A group at `at` that keeps its DOM node from frame to frame, so that the browser animates it.
 pub(crate) fn moving(key: String, classes: &[&str], at: Point) -> Element {
     group(&[&["in-motion"], classes].concat())
-        .with(Attribute::Transform, format!("translate({} {})", px(at.x), px(at.y)))
+        .with(Attribute::Transform, translation(at))
         .with(Attribute::DataKey, &key)
         .keyed(key)
+}
+
+/// Draws `thing` at `to`. When its `key` is new, the browser lets it fly there from `from`.
+pub(crate) fn flying(key: String, (from, to): (Point, Point), thing: Element) -> Element {
+    let flight = group(&["flying"])
+        .with(Attribute::Transform, translation(to.plus(-from.x, -from.y)))
+        .child(thing);
+    group(&[]).with(Attribute::Transform, translation(from)).keyed(key).child(flight)
+}
+
+/// The path data of a square.
+pub(crate) fn square(centre: Point, side: f64) -> String {
+    let (corner, side) = (centre.plus(-side / 2.0, -side / 2.0), px(side));
+    format!("M{} {}h{side}v{side}h-{side}z", px(corner.x), px(corner.y))
+}
+
+/// The path data of a disc.
+pub(crate) fn disc(centre: Point, radius: f64) -> String {
+    let (left, side) = (px(centre.x - radius), px(2.0 * radius));
+    format!("M{left} {}a1 1 0 0 0 {side} 0a1 1 0 0 0-{side} 0", px(centre.y))
+}
+
+/// The path data of the two strokes of an X.
+pub(crate) fn strokes_of_x(centre: Point, side: f64) -> String {
+    let (corner, side) = (centre.plus(-side / 2.0, -side / 2.0), px(side));
+    format!("M{} {}l{side} {side}m0-{side}l-{side} {side}", px(corner.x), px(corner.y))
+}
+
+/// A vote: a coin with the number of its epoch.
+pub(crate) fn token(centre: Point, radius: f64, epoch: u64) -> Element {
+    let number = if epoch < 100 { epoch.to_string() } else { String::new() };
+    let size = (radius * 1.25).round().max(11.0);
+    let label = text(&number, Font::Bold, size, centre, "middle");
+    group(&["token"]).child(circle(&[], centre, radius)).child(label)
 }
 
 /// A group without a class that screen readers skip.
@@ -70,10 +104,8 @@ pub(crate) fn circle(classes: &[&str], centre: Point, radius: f64) -> Element {
 
 /// Draws a disc with an X. Its colour comes from the enclosing element's CSS class.
 pub(crate) fn cross(centre: Point, radius: f64) -> Element {
-    let (corner, side) = (centre.plus(-0.4 * radius, -0.4 * radius), px(0.8 * radius));
-    let lines =
-        format!("M{} {}l{side} {side}m0 -{side}l-{side} {side}", px(corner.x), px(corner.y));
-    group(&["cross"]).child(circle(&[], centre, radius)).child(path(&[], lines))
+    let lines = path(&[], strokes_of_x(centre, 0.8 * radius));
+    group(&["cross"]).child(circle(&[], centre, radius)).child(lines)
 }
 
 pub(crate) fn pill(pill: &Pill) -> Element {
@@ -88,5 +120,9 @@ pub(crate) fn pill(pill: &Pill) -> Element {
 
 /// The `transform` that moves the origin to the top left corner of `area`.
 pub(crate) fn translate(area: Rect) -> String {
-    format!("translate({} {})", px(area.left), px(area.top))
+    translation(Point::new(area.left, area.top))
+}
+
+pub(crate) fn translation(by: Point) -> String {
+    format!("translate({} {})", px(by.x), px(by.y))
 }

@@ -197,7 +197,14 @@ fn backlog(sources: &Sources, stream: &Stream, grid: &Grid, heading: Rect) -> Op
     let span = grid.cell(0, first).union(grid.cell(0, master.pieces.len() - 1));
     let outline = format!("M{} {}v-4H{}v4", px(span.left), px(span.top - 2.0), px(span.right));
 
-    let words = message!("backlog: {node} can send these again", node = Arg::Node(master.port));
+    // The bracket spans whatever the backlog has, so only the words can say how full it is.
+    let (used, size) = sources.scene.node(master.port)?.replication.backlog;
+    let words = message!(
+        "backlog ({used} of {size}): {node} can send these again",
+        used = bytes(used),
+        size = bytes(size),
+        node = Arg::Node(master.port)
+    );
     let pen = Pen { locale: sources.locale, measure: sources.measure };
     let width = pen.width(&words, Font::Sans, grid.size);
     let left = (span.centre().x - width / 2.0).min(heading.right - width).max(heading.left);
@@ -308,7 +315,7 @@ pub fn packets(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Marku
         let Some((&from, &to)) = spots.filter(is_near).filter(|_| !layout.has_zones) else {
             continue;
         };
-        let route = routes::replication(layout, from, to);
+        let route = routes::cable(layout, from, to);
         let (start, end) = (route.at(0.0), route.end());
         let pieces: Vec<&Piece> =
             row.pieces.iter().filter(|piece| piece.state == PieceState::UnderWay).collect();

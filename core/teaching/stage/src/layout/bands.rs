@@ -30,6 +30,7 @@ pub(super) struct Bands {
     pub gap: f64,
     pub stream: Option<Rect>,
     pub phases: Option<Rect>,
+    pub has_cables_below: bool,
 }
 
 /// The heights of the bands below the nodes, each with its distance from the part above; 0 for one
@@ -89,7 +90,7 @@ impl Bands {
         options.has_shop &= options.has_tasks || height >= shop_height_min;
         options.has_clients &=
             !options.has_shop || options.other_clients > 0 || options.has_network;
-        let space = Space { options, is_narrow, height, depth: plan.columns.depth() };
+        let space = Space { options, is_narrow, height, depth: plan.depth() };
         let metrics = space.metrics(size.width / plan.columns.0.len().max(1) as f64);
         let margin = if is_narrow { 10.0 } else { (size.width * 0.04).min(48.0) };
         let margin = margin.max((size.width - WIDTH_MAX) / 2.0).round();
@@ -97,6 +98,7 @@ impl Bands {
         let band = |top: f64, height: f64| Rect { left, top, right, bottom: top + height };
 
         let longer = match options.has_shop {
+            true if options.has_tiles() => slack.min(50.0).floor(),
             true => slack.min(130.0).floor(),
             false if options.has_clients => (slack * 0.3).floor(),
             false => 0.0,
@@ -116,7 +118,8 @@ impl Bands {
         let bar_height = if options.has_bar { metrics.font + 9.0 } else { 0.0 };
         let bar = band(above + space.lane() + longer, bar_height);
         let bottom = height - 8.0;
-        let nodes = space.nodes(Rect { left, right, top: bar.bottom, bottom }, metrics);
+        let rest = Rect { left, right, top: bar.bottom, bottom: bottom - space.foot() };
+        let nodes = space.nodes(rest, metrics);
 
         let below = |top: f64, height: f64| {
             (height > 0.0).then(|| band(top + Footer::GAP + 3.0, height - Footer::GAP))
@@ -124,7 +127,20 @@ impl Bands {
         let stream = below(bottom, footer.stream);
         let phases = below(bottom + footer.stream, footer.phases);
         let gap = space.gap();
-        Bands { metrics, shop, clients, wall, inner_clients, bar, nodes, gap, stream, phases }
+        let has_cables_below = space.has_cables_below();
+        Bands {
+            metrics,
+            shop,
+            clients,
+            wall,
+            inner_clients,
+            bar,
+            nodes,
+            gap,
+            stream,
+            phases,
+            has_cables_below,
+        }
     }
 }
 
@@ -143,6 +159,8 @@ impl Space {
         match height {
             _ if is_narrow && is_spacious(120.0, 200.0, 100.0) => Metrics::TOUCH,
             _ if is_narrow || height < 380.0 => Metrics::SMALL,
+            // The tiles need the height more than the header does.
+            _ if options.has_tiles() && depth > 1 && height < 700.0 => Metrics::MEDIUM,
             _ if is_spacious(320.0, 300.0, 400.0) => Metrics::GIANT,
             _ if is_spacious(300.0, 340.0, 180.0) => Metrics::HUGE,
             _ if is_spacious(200.0, 260.0, 150.0) => Metrics::LARGE,
@@ -175,6 +193,9 @@ impl Space {
         let is_stacked = options.has_clients && !is_beside;
         let shop = band(match self.is_narrow {
             _ if self.height < 340.0 => 58.0,
+            _ if options.has_tiles() && self.is_spacious() && !is_stacked => {
+                (self.height * 0.15).clamp(64.0, 120.0).round()
+            }
             true if is_stacked => 58.0,
             true => self.eased(76.0, 120.0),
             false if is_stacked => self.eased(58.0, 90.0),
@@ -187,6 +208,26 @@ impl Space {
         (Some(shop), clients.moved(0.0, shop.height() + if is_stacked { 6.0 } else { 0.0 }))
     }
 
+    /// Whether the picture of a task has the room to let its things be seen on their way.
+    fn is_spacious(&self) -> bool {
+        let options = self.options;
+        options.has_tasks && !options.has_network && !options.is_pair && self.height >= 340.0
+    }
+
+    fn has_cables_below(&self) -> bool {
+        self.is_spacious() && self.options.is_side && !self.options.has_shop && self.depth == 1
+    }
+
+    /// The height below the lowest card, for cables or for the bubble of a belief.
+    fn foot(&self) -> f64 {
+        match self.depth {
+            _ if self.has_cables_below() && self.options.has_keys => 44.0,
+            _ if self.has_cables_below() => (self.height * 0.17).round(),
+            1 | 2 if self.is_spacious() && self.height >= 460.0 => 40.0,
+            _ => 0.0,
+        }
+    }
+
     /// The height of the lane in which requests travel.
     fn lane(&self) -> f64 {
         let Space { options, is_narrow, .. } = *self;
@@ -194,6 +235,9 @@ impl Space {
             _ if options.has_network => self.eased(if is_narrow { 22.0 } else { 32.0 }, 56.0),
             (true, true) => self.eased(58.0, if options.has_shop { 124.0 } else { 140.0 }),
             (true, false) => self.eased(44.0, 90.0),
+            (false, _) if options.has_tiles() && self.is_spacious() => {
+                (self.height * if self.depth > 2 { 0.08 } else { 0.12 }).min(96.0).round()
+            }
             (false, _) if options.has_shop => {
                 let least = (self.height - 50.0 * self.depth as f64) / 7.0;
                 self.eased(least.clamp(22.0, 64.0), 130.0)
@@ -210,7 +254,12 @@ impl Space {
             } else {
                 (self.eased(24.0, if self.options.has_shop { 30.0 } else { 52.0 }), 12.0)
             };
-            return Rect { top: rest.top + above + zones::TITLE_HEIGHT, ..rest.grown(-inset) };
+            // Without the bar, the lanes to lower cards run down the outer sides.
+            let has_lanes = self.options.is_side && self.options.has_shop;
+            let (above, side) = if has_lanes { (0.0, 24.0) } else { (above, inset) };
+            let (left, right) = (rest.left + side, rest.right - side);
+            let top = rest.top + above + zones::TITLE_HEIGHT;
+            return Rect { left, right, top, bottom: rest.bottom - inset };
         }
         if self.options.has_network {
             let inner = rest.grown(if self.is_narrow { -8.0 } else { -34.0 });
@@ -229,7 +278,11 @@ impl Space {
     fn gap(&self) -> f64 {
         let Space { options, is_narrow, .. } = *self;
         match options.has_zones {
+            true if self.is_spacious() && options.is_side => (self.height * 0.035).round(),
             true => self.eased(6.0, 24.0),
+            false if self.is_spacious() && self.depth == 2 => {
+                (self.height * 0.13).min(96.0).round()
+            }
             false if options.has_network => self.eased(if is_narrow { 12.0 } else { 24.0 }, 40.0),
             false => self.eased(if is_narrow { 16.0 } else { 28.0 }, 64.0),
         }

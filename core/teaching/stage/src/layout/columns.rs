@@ -1,7 +1,7 @@
 //! Arranges shards as columns, and assigns each node its position and colour.
 
 use hashslot_lesson::format::Stage as LessonStage;
-use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, Stage};
+use hashslot_view::{NodeOnStage, RoleOnStage};
 
 use crate::Snapshot;
 use crate::observed::{ObservedCluster, ObservedNode};
@@ -20,17 +20,16 @@ pub struct ColumnEntry {
     pub hue: Option<u16>,
 }
 
-/// The nodes as columns, from left to right. Each column starts with its shard's slot owner.
+/// The nodes as columns, from left to right. A failover moves none of them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Columns(pub(crate) Vec<Vec<ColumnEntry>>);
 
-/// The sort key of a node. A stopped master that was replaced comes below its successor.
+/// The sort key of a node.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Member {
     shard: u16,
-    owns_none: bool,
-    is_replica: bool,
-    is_replaced: bool,
+    /// Whether another node of the shard is on top of the column.
+    is_below: bool,
     port: u16,
 }
 
@@ -45,20 +44,18 @@ impl Columns {
             _ => (snapshot.scene.shards.iter().find(|(port, _)| *port == node.port))
                 .map_or(node.port, |&(_, shard)| shard),
         };
-        let member = |node: &NodeOnStage| Member {
-            shard: shard_of(node),
-            owns_none: !owns(node.port),
-            is_replica: node.role != RoleOnStage::Master,
-            is_replaced: stage.ring.is_empty() && is_replaced(stage, node),
-            port: node.port,
+        let member = |node: &NodeOnStage| {
+            let shard = shard_of(node);
+            Member { shard, is_below: node.port != shard, port: node.port }
         };
         let mut nodes: Vec<Member> = stage.nodes.iter().map(member).collect();
         nodes.sort();
         let founded = founding.masters.saturating_mul(founding.replicas.saturating_add(1));
         let owners_before =
-            |shard: u16| nodes.iter().filter(|node| node.shard < shard && !node.owns_none).count();
+            |shard: u16| nodes.iter().filter(|node| node.shard < shard && owns(node.port)).count();
         let column = |members: &[Member]| {
-            let Member { shard, owns_none, .. } = members[0];
+            let shard = members[0].shard;
+            let owns_none = members.iter().all(|member| !owns(member.port));
             let index = shard.saturating_sub(snapshot.first_port);
             let hue = match index.checked_sub(founded) {
                 // In a sandbox, colour a new shard by its rank among slot owners: any node may
@@ -77,9 +74,7 @@ impl Columns {
         let shards = nodes.chunk_by(|one, other| one.shard == other.shard);
         let mut columns = Columns(shards.map(column).collect());
         columns.separate_hues();
-        if !snapshot.key_slots.is_empty() {
-            columns.sort_by_slots(stage);
-        }
+        columns.part(&snapshot.scene.things.sides);
         if stage.nodes.len() > UNWRAPPED_MAX {
             columns.fill_second_row(owns);
         }
@@ -88,17 +83,16 @@ impl Columns {
 
     /// Arranges the nodes of a real cluster by shard. A shard without slots has no colour.
     pub(super) fn observed(cluster: &ObservedCluster) -> Columns {
+        let owns = |port: u16| cluster.ring.iter().any(|arc| arc.owner == Some(port));
         let member = |node: &ObservedNode| Member {
             shard: node.shard,
-            owns_none: cluster.ring.iter().all(|arc| arc.owner != Some(node.port)),
-            is_replica: node.role != RoleOnStage::Master,
-            is_replaced: false,
+            is_below: !owns(node.port),
             port: node.port,
         };
         let mut nodes: Vec<Member> = cluster.nodes.iter().map(member).collect();
         nodes.sort();
         let column = |members: &[Member]| {
-            let hue = (!members[0].owns_none).then_some(members[0].shard % HUES);
+            let hue = owns(members[0].port).then_some(members[0].shard % HUES);
             members.iter().map(|member| ColumnEntry { port: member.port, hue }).collect()
         };
         let shards = nodes.chunk_by(|one, other| one.shard == other.shard);
@@ -119,14 +113,18 @@ impl Columns {
         }
     }
 
-    /// Sorts the columns by their master's lowest slot. Columns without slots go before the owner
-    /// of the last slot range, from which they are expected to get slots.
-    fn sort_by_slots(&mut self, stage: &Stage) {
-        let ring = &stage.ring;
-        self.0.sort_by_key(|column| {
-            let first = ring.iter().position(|arc| arc.owner == Some(column[0].port));
-            first.map_or((ring.len().saturating_sub(1), false), |arc| (arc, true))
-        });
+    /// If a partition goes through every shard, lifts one of its `sides` to the top of each
+    /// column, so that one wall can part them.
+    fn part(&mut self, sides: &[Vec<u16>]) {
+        let ([one, other], Some(first)) = (sides, self.entries().next()) else { return };
+        let upper = if one.contains(&first.port) { one } else { other };
+
+        let is_below = |entry: &ColumnEntry| !upper.contains(&entry.port);
+        let is_parted =
+            |column: &Vec<ColumnEntry>| column.iter().any(is_below) && !column.iter().all(is_below);
+        if self.0.iter().all(is_parted) {
+            self.0.iter_mut().for_each(|column| column.sort_by_key(is_below));
+        }
     }
 
     /// Moves lone nodes without slots from the rightmost columns to below masters that have no
@@ -162,12 +160,6 @@ impl Columns {
     }
 }
 
-/// Whether a non-cluster master looks replaced by a failover: it is stopped or has no replica.
-fn is_replaced(stage: &Stage, node: &NodeOnStage) -> bool {
-    let follows = |other: &NodeOnStage| other.role == RoleOnStage::Replica { of: Some(node.port) };
-    node.truth == ProcessStatus::Gone || !stage.nodes.iter().any(follows)
-}
-
 /// The class that gives an element the colour of a shard.
 pub fn hue_class(hue: Option<u16>) -> &'static str {
     const CLASSES: [&str; HUES as usize] =
@@ -188,11 +180,16 @@ mod tests {
     }
 
     #[test]
-    fn a_failover_swaps_two_cards_and_changes_nothing_else() {
-        let mut expected = entries(&[]);
+    fn a_failover_moves_no_card() {
+        let expected = entries(&[]);
         assert_eq!(expected[1], [(7001, Some(1)), (7004, Some(1))]);
-        expected[1].reverse();
         assert_eq!(entries(&["$ kill 7001", "$ run until 7004 is master"]), expected);
+    }
+
+    #[test]
+    fn a_partition_through_every_shard_makes_each_side_a_row() {
+        let columns = entries(&["$ partition 7000 7004 7005 | 7001 7002 7003"]);
+        assert_eq!(Vec::from_iter(columns.iter().map(|column| column[0].0)), [7000, 7004, 7005]);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! moves while keys come and go.
 
 mod bands;
+mod cards;
 mod columns;
 pub(crate) mod labels;
 mod plan;
@@ -18,6 +19,7 @@ use hashslot_view::scene::DETAILED_NODES_MAX;
 
 use crate::geometry::{Point, Rect, Size};
 use bands::Bands;
+use cards::MASTER_ROWS_MAX;
 pub use columns::{ColumnEntry, Columns, hue_class};
 pub use plan::{LayoutPlan, LessonNeeds, StageSetup};
 pub use zones::FailureDomain;
@@ -120,18 +122,20 @@ pub struct Layout {
     pub has_zones: bool,
     /// Whether the only master and its replica stand side by side.
     pub is_pair: bool,
+    /// Whether the replicas of the only master that has any stand side by side below it.
+    pub(crate) is_fan: bool,
+    /// Whether the cards have room for their keys as tiles.
+    pub(crate) has_tiles: bool,
+    /// Whether the cables between nodes hang below the cards, which form one row.
+    pub(crate) has_cables_below: bool,
+    /// Whether the gutters have room for a wall beside a lane.
+    pub(crate) has_wall_room: bool,
+    /// The vertical distance between two cards.
+    pub(crate) gap: f64,
 }
 
 const NARROW: f64 = 620.0;
 const CARD_WIDTHS: (f64, f64) = (60.0, 290.0);
-/// The share of the width that lies between a master and its replica, if they stand side by side.
-const PAIR_GUTTER: f64 = 0.42;
-const LEVEL_CARD_WIDTH_MAX: f64 = 400.0;
-const OBSERVED_CARD_WIDTH_MIN: f64 = 105.0;
-const MASTER_ROWS_MAX: usize = 6;
-const REPLICA_ROWS_MAX: usize = 4;
-/// The maximum rows per card when nodes are grouped by zone; the same for masters and replicas.
-const ZONED_ROWS_MAX: usize = 4;
 const TILED_NODES_MAX: usize = 60;
 /// The `(width, height)` in pixels to try, in order, for nodes that do not fit as full cards.
 const TILES: [(f64, f64); 9] = [
@@ -183,9 +187,14 @@ impl Layout {
             is_one_band: true,
             has_zones: plan.options.has_zones,
             is_pair: plan.options.is_pair,
+            is_fan: false,
+            has_wall_room: plan.options.has_wall && plan.options.is_side && !plan.options.has_zones,
+            has_tiles: shop.is_some() && plan.options.has_tiles(),
+            has_cables_below: bands.has_cables_below,
+            gap,
         };
         let is_large = plan.columns.entries().count() > DETAILED_NODES_MAX;
-        if is_large || !layout.place_cards(plan, nodes, gap) {
+        if is_large || !layout.place_cards(plan, nodes) {
             layout.place_tiles(plan, nodes);
         }
         layout.floor = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
@@ -196,54 +205,6 @@ impl Layout {
         let bottom = layout.floor + metrics.network_title_height();
         layout.network = plan.options.has_network.then_some(Rect { top: wall, bottom, ..bar });
         layout
-    }
-
-    /// Places the nodes as cards. Returns `false` if they do not fit.
-    fn place_cards(&mut self, plan: &LayoutPlan, room: Rect, gap: f64) -> bool {
-        let LayoutPlan { columns, options, empty_machines } = plan;
-        let (count, metrics) = (columns.0.len().max(1) as f64, self.metrics);
-        let depth = columns.depth();
-        let gutter = if self.size.width < NARROW { 10.0 } else { room.width() / count * 0.15 };
-        self.gutter =
-            if options.is_pair { room.width() * PAIR_GUTTER } else { gutter.min(60.0) }.round();
-        let widest = if options.has_tasks { LEVEL_CARD_WIDTH_MAX } else { CARD_WIDTHS.1 };
-        let width = ((room.width() - self.gutter * (count - 1.0)) / count).min(widest).floor();
-        let spare = room.height() - gap * (depth - 1) as f64 - metrics.header * depth as f64;
-        let narrowest = if options.is_observed { OBSERVED_CARD_WIDTH_MIN } else { CARD_WIDTHS.0 };
-        if width < narrowest || spare < 0.0 {
-            return false;
-        }
-        let rows = ((spare - metrics.padding * depth as f64) / metrics.pitch).max(0.0) as usize;
-        let (even, most) = match options.has_tasks {
-            true if options.has_keys => (rows / depth, MASTER_ROWS_MAX),
-            true => (rows / depth, REPLICA_ROWS_MAX),
-            false => (rows * 9 / 10 / depth, MASTER_ROWS_MAX),
-        };
-        let below = even.min(if options.is_observed { most } else { REPLICA_ROWS_MAX });
-        let heights = match self.has_zones {
-            true => [(rows / depth).min(ZONED_ROWS_MAX); 2],
-            false => [(rows - below * (depth - 1)).min(most), below],
-        };
-        let heights = heights.map(|rows| metrics.height(rows));
-        // The horizontal distance between columns: spread evenly, so each lies below its slots.
-        let step = match count {
-            1.0 => 0.0,
-            _ => ((room.width() - width) / (count - 1.0)).min(room.width() / count + self.gutter),
-        };
-        let first = room.left + (room.width() - width - step * (count - 1.0)) / 2.0;
-        for (index, column) in columns.0.iter().enumerate() {
-            let (left, mut top) = ((first + step * index as f64).round(), room.top);
-            if column.is_empty() {
-                let machine = empty_machines[self.vacancies.len()].clone();
-                self.vacancies.push((machine, Rect::at(left, top, width, heights[0])));
-            }
-            for (row, &entry) in column.iter().enumerate() {
-                let height = heights[row.min(1)];
-                self.place(entry, Rect::at(left, top, width, height), row);
-                top += height + gap;
-            }
-        }
-        true
     }
 
     fn place_tiles(&mut self, plan: &LayoutPlan, mut room: Rect) {
@@ -369,7 +330,7 @@ mod tests {
             ..Default::default()
         };
         let columns = Columns((0..masters).map(column).collect());
-        LayoutPlan { columns, options, empty_machines: Vec::new() }
+        LayoutPlan { columns, options, empty_machines: Vec::new(), troubled: None }
     }
 
     #[test]

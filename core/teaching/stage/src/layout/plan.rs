@@ -134,6 +134,15 @@ pub(super) struct LayoutOptions {
     pub is_pair: bool,
     /// Whether the picture is one side of an experiment.
     pub is_side: bool,
+    /// Whether a partition needs room for its wall.
+    pub has_wall: bool,
+}
+
+impl LayoutOptions {
+    /// Whether the cards show their keys as tiles. A layer that names keys has rows for them.
+    pub fn has_tiles(self) -> bool {
+        self.has_shop && !self.has_keys
+    }
 }
 
 /// All inputs of a [`Layout`] except the stage's size. A plan seldom changes, so suits a cache key.
@@ -143,6 +152,8 @@ pub struct LayoutPlan {
     pub(super) options: LayoutOptions,
     /// The machine of each empty column.
     pub(super) empty_machines: Vec<String>,
+    /// The port that names the only shard with a fault.
+    pub(super) troubled: Option<u16>,
 }
 
 impl LayoutPlan {
@@ -186,6 +197,7 @@ impl LayoutPlan {
             has_tasks: needs.has_tasks,
             is_observed: false,
             is_side: false,
+            has_wall: !scene.things.sides.is_empty(),
             has_network,
             has_zones: zones.is_some(),
             has_survival: false,
@@ -195,14 +207,40 @@ impl LayoutPlan {
             has_client_rows: needs.has_client_rows || scene.clients.iter().any(has_state),
         };
         let empty_machines = scene.empty_machines.clone();
-        LayoutPlan { columns: zones.unwrap_or(shards), options, empty_machines }
+        let troubled = scene.things.troubled_shard;
+        LayoutPlan { columns: zones.unwrap_or(shards), options, empty_machines, troubled }
     }
 
     /// Plans the stage of a real cluster, which has only the bar and the nodes.
     pub(crate) fn observed(cluster: &ObservedCluster) -> LayoutPlan {
         let options =
             LayoutOptions { has_bar: true, is_observed: true, ..LayoutOptions::default() };
-        LayoutPlan { columns: Columns::observed(cluster), options, empty_machines: Vec::new() }
+        let columns = Columns::observed(cluster);
+        LayoutPlan { columns, options, empty_machines: Vec::new(), troubled: None }
+    }
+
+    /// Whether only one master has replicas, and these can stand side by side below it.
+    pub(super) fn is_fan(&self) -> bool {
+        let (columns, options) = (&self.columns, self.options);
+        let deep = columns.0.iter().filter(|column| column.len() > 1).count();
+
+        options.has_tasks
+            && !(options.has_zones || options.has_network)
+            && deep == 1
+            && (3..=columns.0.len() + 1).contains(&columns.depth())
+    }
+
+    /// The number of rows of cards.
+    pub(super) fn depth(&self) -> usize {
+        if self.is_fan() { 2 } else { self.columns.depth() }
+    }
+
+    /// The index of the column that an experiment is about, once a fault has shown which it is.
+    pub(super) fn focus(&self) -> Option<usize> {
+        let options = self.options;
+        let port = self.troubled.filter(|_| options.is_side && !options.has_zones)?;
+        let has_it = |column: &Vec<ColumnEntry>| column.iter().any(|entry| entry.port == port);
+        self.columns.0.iter().position(has_it).filter(|_| !self.is_fan())
     }
 
     /// Sets whether to reserve room for the panel that says which failures the cluster survives.
@@ -215,8 +253,8 @@ impl LayoutPlan {
     /// Leaves out the bar of slots and the bands below the nodes, for one side of an experiment.
     #[must_use]
     pub fn for_side(mut self) -> LayoutPlan {
-        // Without customers, a design is about the slots. The lanes of machines need the bar, too.
-        self.options.has_bar &= !self.options.has_shop || self.options.has_zones;
+        // Without customers, a design is about the slots, unless replicas compete for them.
+        self.options.has_bar &= !self.options.has_shop && !self.is_fan();
         self.options.is_side = true;
         self.options.has_phases = false;
         self.options.has_survival = false;

@@ -1,5 +1,6 @@
 //! The paths of message arrows and links, routed through the gaps between cards.
 
+use super::cards::LANE_GUTTER;
 use super::{Layout, Placement};
 use crate::geometry::{Point, Rect, Route};
 
@@ -24,6 +25,11 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
         return route.descend(above_bar).descend(Point::new(x, node.area.top - CLEARANCE));
     }
 
+    if layout.is_fan {
+        let above = Point::new(fan_gutter(layout, node) + 6.0 * side, layout.bar.top + 4.0);
+        return through_gutter(layout, Route::from(start(apart)).descend(above), node, 0.2 * side);
+    }
+
     // The way to a lower card runs around the ways to the card above it.
     let (gutter, edge) = beside(layout, node.area, side);
     let (start, above_bar) = (start(apart + 0.12), Point::new(gutter, layout.bar.top + 4.0));
@@ -32,17 +38,66 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
     route.turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
 }
 
-/// The route from the bar at `x` to a node: to its top, or through the gutter on its right.
-pub fn from_bar(layout: &Layout, x: f64, node: Placement) -> Route {
-    let route = Route::from(Point::new(x, layout.bar.bottom));
+/// The route from a point above all cards to a node: to its top, or else through a gutter.
+pub fn down_to(layout: &Layout, start: Point, node: Placement) -> Route {
+    let route = Route::from(start);
     if node.row == 0 {
         return route.descend(Point::new(node.area.x_at(0.5), node.area.top));
     }
-    let (gutter, edge) = beside(layout, node.area, 1.0);
+
     let top = layout.spots.values().map(|spot| spot.area.top).fold(node.area.top, f64::min);
-    route
-        .descend(Point::new(gutter, top))
-        .turn(Point::new(edge, node.area.top + layout.metrics.header / 2.0))
+    let route = route.descend(Point::new(entry_x(layout, node), top));
+    if layout.is_fan {
+        return through_gutter(layout, route, node, 0.0);
+    }
+
+    let edge = route.end().x.clamp(node.area.left, node.area.right);
+    let y = node.area.top + layout.metrics.header / 2.0;
+    let above = Point::new(route.end().x, (y - 24.0).max(top));
+    route.descend(above).turn(Point::new(edge, y))
+}
+
+/// The x coordinate at which the way to `node` passes the top row of cards.
+pub fn entry_x(layout: &Layout, node: Placement) -> f64 {
+    if node.row == 0 {
+        return node.area.x_at(0.5);
+    }
+    if layout.is_fan {
+        return fan_gutter(layout, node);
+    }
+
+    // Machines have their free space outside, where no wall can be; shards have it between them.
+    let has_card = |side: f64| {
+        layout.spots.values().any(|other| (other.area.left - node.area.left) * side > 1.0)
+    };
+    let side = match layout.has_zones {
+        true if !has_card(-1.0) && node.area.left > 24.0 => -1.0,
+        false if !has_card(1.0) && has_card(-1.0) => -1.0,
+        _ => 1.0,
+    };
+
+    let (middle, edge) = beside(layout, node.area, side);
+    match layout.has_wall_room && layout.gutter > LANE_GUTTER {
+        true => edge + side * (layout.gutter - LANE_GUTTER / 2.0 - CLEARANCE).min(26.0),
+        false => middle,
+    }
+}
+
+/// The gutter of the top row that is nearest to a replica of a fan.
+fn fan_gutter(layout: &Layout, node: Placement) -> f64 {
+    let mut tops: Vec<Rect> =
+        layout.spots.values().filter(|spot| spot.row == 0).map(|spot| spot.area).collect();
+    tops.sort_by(|one, other| one.left.total_cmp(&other.left));
+
+    let centre = node.area.x_at(0.5);
+    let gutters = tops.windows(2).map(|pair| f64::midpoint(pair[0].right, pair[1].left));
+    gutters.min_by(|a, b| (a - centre).abs().total_cmp(&(b - centre).abs())).unwrap_or(centre)
+}
+
+/// Continues `route` past the top row, and to the top of a replica of a fan, `aside` of its middle.
+fn through_gutter(layout: &Layout, route: Route, node: Placement, aside: f64) -> Route {
+    let below = Point::new(route.end().x, node.area.top - layout.gap);
+    route.descend(below).descend(Point::new(node.area.x_at(0.5 + aside), node.area.top - CLEARANCE))
 }
 
 /// The x coordinate of a node's published-port label: above its card, or the gap beside it.
@@ -112,13 +167,38 @@ pub fn below(layout: &Layout, from: Placement, to: Placement) -> Option<Route> {
     if y - lowest < layout.metrics.pitch || !layout.is_one_band {
         return None;
     }
+
     let start = Point::new(a.x_at(0.5), a.bottom + CLEARANCE);
     let end = Point::new(b.x_at(0.5), b.bottom + CLEARANCE);
-    let bend = (end.x - start.x).signum() * layout.metrics.pitch;
+    Some(trough(start, end, y, layout.metrics.pitch))
+}
+
+/// The route that goes down from `start` to `y`, across, and up to `end`.
+fn trough(start: Point, end: Point, y: f64, radius: f64) -> Route {
+    let bend = (end.x - start.x).signum() * radius;
     let (down, up) = (Point::new(start.x, y), Point::new(end.x, y));
     let (first, second) = (down.plus(bend, 0.0), up.plus(-bend, 0.0));
+
     let level = Route::from(start).curve(down, down, first).curve(first, second, second);
-    Some(level.curve(up, up, end))
+    level.curve(up, up, end)
+}
+
+/// The cable between two cards of the only row. A longer one hangs lower, and leaves its cards
+/// nearer to their middles, so that it runs around the shorter ones.
+fn hanging(layout: &Layout, a: Rect, b: Rect) -> Route {
+    let is_passed = |spot: &&Placement| a.union(b).overlaps(spot.area);
+    let distance = layout.spots.values().filter(is_passed).count().saturating_sub(1).max(1) as f64;
+    let longest = layout.spots.len().saturating_sub(1).max(2) as f64;
+
+    let lowest = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
+    let room = (layout.size.height - lowest - 22.0).min(130.0);
+    let before = layout.spots.values().filter(|spot| spot.area.left < a.left.min(b.left)).count();
+    let overlap = if distance > 1.0 { 0.3 * (before % 2) as f64 } else { 0.0 };
+    let y = lowest + room * (distance + 0.3 - overlap) / (longest + 0.3);
+
+    let aside = (b.left - a.left).signum() * (0.42 - 0.4 * distance / longest);
+    let start = Point::new(a.x_at(0.5 + aside), a.bottom);
+    trough(start, Point::new(b.x_at(0.5 - aside), b.bottom), y, 12.0)
 }
 
 /// The x coordinates of the gutter on one `side` of a card, and of the card's edge on that side.
@@ -147,6 +227,10 @@ pub fn across(layout: &Layout, from: Placement, to: Placement, height: f64) -> O
 /// The route between two nodes.
 pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
     let (a, b) = (from.area, to.area);
+    if layout.has_cables_below {
+        return hanging(layout, a, b);
+    }
+
     let toward = if (a.left - b.left).abs() < 1.0 { 0.0 } else { (b.left - a.left).signum() };
     if a.top > b.top + 1.0 {
         return down(layout, to, from, -toward, 1.0).reversed();
@@ -192,19 +276,23 @@ fn around(layout: &Layout, upper: Placement, lower: Placement, side: f64) -> Rou
     Route::from(Point::new(edge, top)).curve(corner, corner, middle).turn(Point::new(edge, bottom))
 }
 
-/// The replication link from a master to a replica.
-pub fn replication(layout: &Layout, master: Placement, replica: Placement) -> Route {
-    if let Some(straight) = across(layout, master, replica, 0.5).filter(|_| layout.is_pair) {
+/// The cable between two nodes: straight within a column, and else the way of their messages.
+pub fn cable(layout: &Layout, from: Placement, to: Placement) -> Route {
+    let is_abreast = layout.is_pair || layout.is_fan && from.row > 0;
+    if let Some(straight) = across(layout, from, to, 0.5).filter(|_| is_abreast) {
         return straight;
     }
-    if master.area.left != replica.area.left || master.row > replica.row {
-        return between(layout, master, replica);
+    if from.row > to.row {
+        return cable(layout, to, from).reversed();
     }
-    if replica.row > master.row + 1 {
-        let is_at_edge = master.area.left < 16.0;
-        return around(layout, master, replica, if is_at_edge { 1.0 } else { -1.0 });
+    if from.area.left != to.area.left {
+        return between(layout, from, to);
     }
-    let x = master.area.x_at(0.5);
-    Route::from(Point::new(x, master.area.bottom))
-        .descend(Point::new(x, replica.area.top - CLEARANCE))
+    if to.row > from.row + 1 {
+        let is_at_edge = from.area.left < 16.0;
+        return around(layout, from, to, if is_at_edge { 1.0 } else { -1.0 });
+    }
+
+    let x = from.area.x_at(0.5);
+    Route::from(Point::new(x, from.area.bottom)).descend(Point::new(x, to.area.top))
 }

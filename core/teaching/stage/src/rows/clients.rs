@@ -2,6 +2,7 @@
 
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_view::ProcessStatus;
+use hashslot_view::scene::things::AnswerKind;
 use hashslot_view::scene::{ClientCard, ClientRole, LocalCopy, NodeScene};
 
 use super::{Kind, Row, Tone, addresses, keys, real_clients, slot_map, time, verbatim};
@@ -45,11 +46,11 @@ pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
         return Some(real_clients::note(count.unwrap_or_default()));
     }
     Some(match (unreachable, &node) {
-        _ if !client.map.is_empty() => slot_map::note(client),
+        _ if !client.map.is_empty() => slot_map::note(sources, client),
         _ if client.is_outside && client.unreachable_target.is_some() => {
             [message!("outside, not connected"), message!("outside")]
         }
-        (Some(target), _) => [message!("cannot reach {target}", target), message!("no node")],
+        (Some(target), _) => [message!("cannot reach {target}", target), message!("no link")],
         (None, Some(node)) if client.is_outside => {
             [message!("outside, connected to {node}", node), message!("outside")]
         }
@@ -91,6 +92,7 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
         let row = Row::tag(0, Tone::Bad, message!("cannot reach {target}", target));
         rows.push(row.or(message!("no way in")));
     }
+    rows.extend(answer(sources, client));
     rows.extend(slot_map::rows(sources, client));
     if let Some(queue) = &client.queue {
         let count = plural!(queue.len(), "MULTI: {count} queued", "MULTI: {count} queued");
@@ -115,6 +117,22 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
     let copies = client.copies.iter().filter(|_| sources.has_caches || client.is_tracking);
     rows.extend(copies.zip([4, 6]).map(|(copy, rank)| local_copy(copy, rank)));
     rows
+}
+
+/// In a task, a named client keeps its last answer, after the arrows have passed to another one.
+fn answer(sources: &Sources, client: &ClientCard) -> Option<Row> {
+    let mut answers = sources.scene.things.answers.iter().filter(|_| sources.level.is_some());
+    let answer = answers.find(|answer| answer.client == client.name)?;
+    let tone = match answer.kind {
+        AnswerKind::Served => Tone::Good,
+        AnswerKind::Nil => Tone::Warn,
+        AnswerKind::Refused => Tone::Bad,
+    };
+
+    // A narrow card has room only for the key.
+    let key = answer.command.split_once(' ').map_or("", |(_, key)| key);
+    let row = Row::new(Kind::Answer, 1, verbatim(&answer.command), Some(answer.reply.clone()));
+    Some(row.or(verbatim(key)).toned(tone))
 }
 
 /// The rows for per-connection state: watched keys, subscriptions, ACL user and tracking.

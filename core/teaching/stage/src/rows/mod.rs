@@ -29,7 +29,6 @@ mod shop;
 mod slot_map;
 mod suspicions;
 mod table;
-mod witnesses;
 mod work;
 
 use hashslot_base::{Layer, SimDuration};

@@ -6,7 +6,7 @@ use hashslot_node::{Design, Health, Opinion};
 use hashslot_view::scene::{Candidacy, DETAILED_NODES_MAX, NodeScene, Vote};
 use hashslot_view::{NodeOnStage, OpinionOnStage, ProcessStatus, RoleOnStage, owner_in};
 
-use super::{Row, Tone, node_count, node_name, suspicions, time, verbatim};
+use super::{Kind, Row, Tone, node_count, node_name, suspicions, time, verbatim};
 use crate::{Density, Sources, TaskOverlay};
 
 /// The label for a peer's health: the Redis flag, such as PFAIL, or a plain word if there is no
@@ -41,20 +41,18 @@ pub fn state(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     }
     let owner = node.slots.first().and_then(|range| owner_in(&sources.stage.ring, range.first));
     let successor = owner.filter(|&owner| owner != node.port);
-    // A level does not warn of the instant in a handover or migration when both claim a slot.
-    let is_planned = sources
-        .scene
-        .node(node.port)
-        .is_some_and(|scene| scene.replication.are_writes_paused || !scene.keys.open.is_empty());
-    if let Some(owner) = successor.filter(|_| !is_planned || sources.level.is_none()).map(Arg::Node)
-    {
+    // In a plain picture, two crowns say this. No task warns of the instant in a handover or
+    // migration when both claim a slot.
+    let has_crown = sources.is_plain() && sources.scene.things.crown_of(node.port).is_some();
+    let is_planned = sources.scene.node(node.port).is_some_and(|scene| {
+        sources.level.is_some()
+            && (scene.replication.are_writes_paused || !scene.keys.open.is_empty())
+    });
+    if let Some(owner) = successor.filter(|_| !has_crown && !is_planned).map(Arg::Node) {
         let row = Row::tag(1, Tone::Bad, message!("same slots as {owner}", owner));
-        let candidacy = sources.scene.node(node.port).and_then(|scene| scene.opinions.candidacy);
-        rows.push(match candidacy {
-            Some(Candidacy::Unasked) => row.or(message!("2nd master")),
-            _ => row.or(message!("old master")),
-        });
+        rows.push(row.or(message!("old master")));
     }
+
     if node.role == RoleOnStage::Sentinel {
         let is_watched =
             |view: &OpinionOnStage| view.by == node.port && view.role == RoleOnStage::Master;
@@ -196,7 +194,10 @@ pub fn candidacy(sources: &Sources, candidacy: Candidacy) -> Vec<Row> {
         Candidacy::Asking { epoch, votes, needed } => {
             let title = Row::tag(2, Tone::Own, message!("Candidate in epoch {epoch}", epoch));
             let title = (needed == 0 || votes < needed).then(|| title.or(message!("Candidate")));
-            return title.into_iter().chain((needed > 0).then(|| tally(votes, needed))).collect();
+            return title
+                .into_iter()
+                .chain((needed > 0).then(|| tally(epoch, votes, needed)))
+                .collect();
         }
         Candidacy::Won { epoch, votes, .. } => {
             let text = plural!(
@@ -227,15 +228,14 @@ pub fn candidacy(sources: &Sources, candidacy: Candidacy) -> Vec<Row> {
     vec![row]
 }
 
-/// The votes of a candidate, as full and empty dots.
-fn tally(votes: u64, needed: u64) -> Row {
-    let dots = (0..needed.min(7)).map(|dot| if dot < votes { "\u{25cf}" } else { "\u{25cb}" });
+/// The votes of a candidate, as tokens and empty places.
+fn tally(epoch: u64, votes: u64, needed: u64) -> Row {
     let name = plural!(
         votes,
         "has {count} vote, needs {needed}",
         "has {count} votes, needs {needed}",
         needed
     );
-    let row = Row::pair(1, name, verbatim(dots.collect::<Vec<_>>().join(" ")));
-    row.or(message!("votes")).toned(Tone::Good)
+    let kind = Kind::Votes { arrived: votes as u32, needed: needed as u32, epoch };
+    Row::new(kind, 1, name, None).or(message!("votes"))
 }

@@ -2,6 +2,7 @@
 
 use hashslot_base::Layer;
 use hashslot_message::{Message, message, plural};
+use hashslot_view::scene::things::CableState;
 use hashslot_view::scene::{Link, NodeScene, Resync};
 use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage};
 
@@ -38,6 +39,7 @@ impl LinkState {
         let replication = &sources.scene.node(node.port)?.replication;
         let cuts = |fault: &Fault| fault.is_cut && (fault.from, fault.to) == (master, node.port);
         let is_cut = sources.stage.faults.iter().any(cuts) && sources.stage.seen_by.is_none();
+        let cable = sources.scene.things.cable_of(node.port);
         let is_covered = LinkState::is_covered(sources, node);
         let is_orphan = sources.node(master).is_some_and(|node| node.truth == ProcessStatus::Gone);
         // On a card, "down" alone would read as the state of the node.
@@ -47,6 +49,7 @@ impl LinkState {
             _ if is_orphan && sources.stage.seen_by.is_none() => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
             (Link::Down, _) => down(),
+            _ if cable.is_some_and(|cable| cable.state == CableState::Down) => down(),
             (Link::Connecting, _) if is_cut => down(),
             (Link::Connecting, _) => (message!("connecting"), message!("connecting"), Tone::Warn),
             (Link::Syncing, _) => {
@@ -117,7 +120,9 @@ pub fn state(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Ro
     let paused = (scene.replication.are_writes_paused && !is_hidden).then(|| {
         Row::tag(1, Tone::Warn, message!("writes are paused")).or(message!("writes wait"))
     });
-    let link = sources.is_narrow().then(|| LinkState::of(sources, node)).flatten();
+    // In a plain picture, the cable and the tiles show the state of the link.
+    let has_row = sources.is_narrow() && !sources.is_plain();
+    let link = has_row.then(|| LinkState::of(sources, node)).flatten();
     let link = link.filter(|link| link.tone != Tone::Plain);
     paused.into_iter().chain(link.map(LinkState::into_row)).collect()
 }

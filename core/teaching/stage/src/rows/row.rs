@@ -1,6 +1,7 @@
 //! A row of a card: a name on the left, and a value on the right.
 
 use hashslot_message::{Locale, Message, message};
+use hashslot_view::scene::things::TileState;
 
 /// One line of a node's or client's card, with its text not yet translated.
 #[derive(Clone, Debug, PartialEq)]
@@ -51,8 +52,15 @@ pub enum Kind {
     Map(SlotStrip),
     /// A name, followed by one X mark per failure; holds the number of failures.
     Crosses(u32),
-    /// A name, followed by a circle for each vote; holds the votes received and those needed.
-    Votes(u32, u32),
+    /// A name, followed by a token for each vote that has `arrived` in `epoch`, and by empty places
+    /// for the others that are `needed`.
+    Votes { arrived: u32, needed: u32, epoch: u64 },
+    /// A tile, followed by its meaning.
+    Legend(TileState),
+    /// An entry of a node's table, in the colour of that peer's shard.
+    Entry(Option<u16>),
+    /// A command of a client, and the reply that it got.
+    Answer,
     /// The number of all keys of a node.
     KeyCount,
     /// A question, whose answer a prediction hides.

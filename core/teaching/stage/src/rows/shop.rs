@@ -1,11 +1,12 @@
-//! The shop layer on a node's card: its load, its stock of keys, and the orders that it lost.
+//! The shop layer on a node's card: its load, and the counts and names of its tiles.
 
 use hashslot_base::Layer;
 use hashslot_message::{message, plural};
+use hashslot_view::scene::things::{NodeTiles, TileState};
 use hashslot_view::shop::{ServerSales, ShopState};
-use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, owner_in};
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
 
-use super::{Kind, Row, Tone, verbatim};
+use super::{Kind, Row, Tone, key_count, verbatim};
 use crate::Sources;
 use crate::units::percent;
 
@@ -18,7 +19,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     if let Some(shop) = &sources.scene.shop
         && let Some(sales) = shop.servers.iter().find(|sales| sales.port == node.port)
     {
-        rows.extend(losses(sales));
+        rows.extend(losses(sales).into_iter().take(if sources.layout.has_zones { 1 } else { 2 }));
         let capacity = shop.capacity.filter(|_| is_alive);
         rows.extend(capacity.map(|capacity| {
             match shop.state {
@@ -29,12 +30,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
                 _ => load(sources, sales.demand, capacity.into()),
             }
         }));
-        let master = match node.role {
-            RoleOnStage::Replica { of } => of,
-            _ => Some(node.port),
-        };
-        if let Some((key, slot)) = shop.hot_key.as_ref().filter(|_| is_alive)
-            && owner_in(&sources.stage.ring, *slot) == master
+        if let Some((key, _)) = shop.hot_key.as_ref().filter(|_| is_alive)
+            && sources.scene.things.tiles_of(node.port).is_some_and(|tiles| tiles.has_hot_key)
             && !sources.layers.has(Layer::Keys)
         {
             rows.push(Row::new(Kind::Key("used hot"), 6, verbatim(key), Some(message!("hot"))));
@@ -44,8 +41,43 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
             rows.push(row.or(message!("refused")).toned(Tone::Bad));
         }
     }
-    if is_alive && !sources.layers.has(Layer::Keys) {
-        rows.push(Row::pair(19, message!("keys"), verbatim(node.keys)));
+    rows.extend(sources.tiles_of(node.port).into_iter().flat_map(legends));
+
+    // In a task, the count of all keys gives way to that of the keys in trouble.
+    let has_legend = sources.is_plain() && rows.iter().any(|it| matches!(it.kind, Kind::Legend(_)));
+    if is_alive && !has_legend && !sources.layers.has(Layer::Keys) {
+        rows.push(Row::new(Kind::Legend(TileState::Held), 19, key_count(node.keys), None));
+    }
+    rows
+}
+
+/// Names each kind of tile that needs attention, on the card that has it.
+fn legends(tiles: &NodeTiles) -> Vec<Row> {
+    let legend = |state, tone, long, short| {
+        Row::new(Kind::Legend(state), 2, long, None).or(short).toned(tone)
+    };
+    let mut rows = Vec::new();
+
+    if let Some(rest) = tiles.remainder {
+        let row = Row::tag(1, Tone::Own, message!("remainder {rest}", rest));
+        rows.push(row.or(message!("rest {rest}", rest)));
+    }
+    if let count @ 1.. = tiles.uncopied {
+        let long = message!("{count} without a copy", count);
+        rows.push(legend(
+            TileState::Uncopied,
+            Tone::Warn,
+            long,
+            message!("no copy: {count}", count),
+        ));
+    }
+    if tiles.held.iter().any(|tile| tile.state == TileState::Unconfirmed) {
+        let long = message!("no copy, so no OK");
+        rows.push(legend(TileState::Unconfirmed, Tone::Warn, long, message!("no OK")));
+    }
+    if tiles.held.iter().any(|tile| matches!(tile.state, TileState::Misplaced(_))) {
+        let long = message!("the shop asks another server");
+        rows.push(legend(TileState::Misplaced(tiles.port), Tone::Bad, long, message!("not found")));
     }
     rows
 }
@@ -70,10 +102,11 @@ fn losses(sales: &ServerSales) -> Vec<Row> {
         return Vec::new();
     }
     let long = plural!(count, "lost {count} confirmed order", "lost {count} confirmed orders");
-    let tag = Row::tag(1, Tone::Bad, long).or(message!("lost {count}", count));
+    let tag = Row::new(Kind::Legend(TileState::Lost), 1, long, None).toned(Tone::Bad);
+    let tag = tag.or(message!("lost {count}", count));
     let example = |key| {
         let state = Some(message!(context "orders": "lost"));
         Row::new(Kind::Key("absent lost"), 13, verbatim(key), state)
     };
-    [tag].into_iter().chain(sales.lost_keys.iter().map(example)).collect()
+    [tag].into_iter().chain(sales.lost_keys.first().map(example)).collect()
 }

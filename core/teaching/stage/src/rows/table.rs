@@ -4,7 +4,7 @@ use hashslot_message::{Arg, message};
 use hashslot_view::scene::NodeScene;
 use hashslot_view::{NodeOnStage, ProcessStatus};
 
-use super::{Row, Tone, node_name};
+use super::{Kind, Row, Tone, node_name, slot_map};
 use crate::Sources;
 
 const RANK: u8 = 9;
@@ -17,8 +17,10 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     if node.truth == ProcessStatus::Gone {
         return Vec::new();
     }
+    let map = slot_map::of_node(sources, node.port);
     if knows.is_empty() {
-        return vec![Row::tag(RANK, Tone::Warn, message!("knows nobody")).or(message!("alone"))];
+        let alone = Row::tag(RANK, Tone::Warn, message!("knows nobody")).or(message!("alone"));
+        return [alone].into_iter().chain(map).collect();
     }
 
     // A node that nobody has introduced is missing from no table.
@@ -31,10 +33,18 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         others.filter(is_member).partition(|other| knows.contains(&other.port));
 
     let is_short_card = sources.stage.nodes.len() > ONE_ROW_NODES_MAX;
-    if is_short_card && known.len() > SHORT_CARD_ENTRIES_MAX {
-        let (count, all) = (known.len(), sources.stage.nodes.len() - 1);
-        let row = Row::plain(RANK, message!("knows {count} of {all} others", count, all));
-        return vec![row.or(message!("knows {count} of {all}", count, all))];
+    let (count, all) = (known.len(), sources.stage.nodes.len() - 1);
+    let summary = Row::plain(RANK, message!("knows {count} of {all} others", count, all))
+        .or(message!("knows {count} of {all}", count, all));
+    if is_short_card && count > SHORT_CARD_ENTRIES_MAX {
+        return [summary].into_iter().chain(map).collect();
+    }
+
+    // A gap in the map matters more than the entries that are complete.
+    if let Some(map) = map.filter(|_| !is_short_card) {
+        let mut entries = known.iter().map(|other| entry(sources, node, other));
+        let unheard = entries.rfind(|row| row.tone == Tone::Warn);
+        return [summary].into_iter().chain(unheard).chain([map]).collect();
     }
 
     // Only a tall card has room for a gap, and only for one.
@@ -42,17 +52,20 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
         [peer] if !is_short_card => Some(missing_entry(peer)),
         _ => None,
     };
-    known.into_iter().map(|other| entry(node, other)).chain(gap).collect()
+    known.into_iter().map(|other| entry(sources, node, other)).chain(gap).collect()
 }
 
 /// Gossip names a peer, but only the peer's own messages tell its slots.
-fn entry(own: &NodeOnStage, peer: &NodeOnStage) -> Row {
+fn entry(sources: &Sources, own: &NodeOnStage, peer: &NodeOnStage) -> Row {
     let node = Arg::Node(peer.port);
     let view = peer.opinions.iter().find(|view| view.by == own.port);
     match view.is_some_and(|view| view.heard_ago_ms().is_none()) && !peer.slots.is_empty() {
         true => Row::tag(RANK, Tone::Warn, message!("{node}: slots unknown", node))
-            .or(message!("{node}: ?", node)),
-        false => Row::plain(RANK, message!("knows {node}", node)).or(node_name(peer.port)),
+            .or(message!("{node}: slots?", node)),
+        false => {
+            let kind = Kind::Entry(sources.layout.hue(peer.port));
+            Row::new(kind, RANK, message!("knows {node}", node), None).or(node_name(peer.port))
+        }
     }
 }
 

@@ -1,21 +1,26 @@
-//! The lanes from the shop to each range of slots, with a mark for each recent request.
+//! The lanes from the shop to the servers, and the ways of copies from masters to replicas.
 
 use hashslot_base::{Slot, SlotRange};
-use hashslot_view::shop::{Outcome, ShopState, Visit};
-use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
+use hashslot_message::message;
+use hashslot_view::scene::things::Cable;
+use hashslot_view::shop::{Outcome, Shop, ShopState, Visit};
+use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 
-use crate::draw::shapes::{circle, group, moving, path};
-use crate::geometry::{Point, Route, px};
+use crate::draw::cables;
+use crate::draw::shapes::{group, pill};
+use crate::geometry::{Point, Rect, Route};
+use crate::layout::labels::Labels;
 use crate::layout::{Layout, routes};
-use crate::markup::{Attribute, Element};
+use crate::markup::Element;
 use crate::{Density, Sources, hue_class};
 
 /// With more ranges than this, neighbours share a lane.
 const LANES_MAX: usize = 12;
-/// The time in which a moving mark travels its lane. The shop lists no older request for certain.
-const TRAVEL_MICROS: f64 = 600_000.0;
 
-/// The way of the requests for one range of slots.
+/// The least number of requests from which one can tell that they crowd into a lane or a slot.
+const CROWD_MIN: usize = 20;
+
+/// The way of the requests for one range of slots or one node, or of the copies for one replica.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Lane {
     /// The path on which the marks travel.
@@ -26,69 +31,167 @@ pub struct Lane {
     pub radius: f64,
     /// The latest requests, oldest first.
     pub visits: Vec<Visit>,
+    /// What travels on it.
+    pub cargo: Cargo,
     /// The y coordinate at which the lane begins. Client cards may lie between it and `route`.
-    top: f64,
+    pub(super) top: f64,
     /// Whether the lane carries most of the requests.
-    is_crowded: bool,
-    is_blocked: bool,
+    pub(super) is_crowded: bool,
+    pub(super) is_blocked: bool,
 }
 
-/// The lanes from left to right, and then their branches; none without a shop.
-pub fn lanes(sources: &Sources) -> Vec<Lane> {
-    let layout = sources.layout;
+/// What travels on a [`Lane`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Cargo {
+    /// Requests go down, and each answer comes back at once.
+    Requests,
+    /// Requests go down, and each answer comes back when the replica has its copy.
+    AwaitedRequests,
+    /// Copies go to a replica. Each sets out when its request has reached the master.
+    Copies,
+}
+
+/// The latest requests, as far as the picture may show them.
+struct Traffic<'a> {
+    sources: &'a Sources<'a>,
+    layout: &'a Layout,
+    /// The area of the shop's card.
+    card: Rect,
+    shop: Option<&'a Shop>,
+}
+
+/// The lanes from left to right, and then their branches and the cables; none without a shop.
+pub fn lanes(sources: &Sources, layout: &Layout) -> Vec<Lane> {
     let Some(card) = layout.shop.filter(|_| layout.network.is_none() && !sources.hides_owners())
     else {
         return Vec::new();
     };
     let shop = sources.scene.shop.as_ref().filter(|_| sources.cover.is_none());
-    let all = shop.map_or(&[][..], |shop| &shop.visits);
-    let is_down = shop.is_some_and(|shop| matches!(shop.state, ShopState::Down { .. }));
-    let targets = targets(sources);
-    let groups = targets.chunks(targets.len().div_ceil(LANES_MAX).max(1));
-    let count = groups.len();
-    let lane_of = |visit| {
-        groups.clone().position(|group| group.iter().any(|target| target.gets(sources, visit)))
-    };
-    let routed: Vec<_> = all.iter().map(|visit| (lane_of(visit), *visit)).collect();
-    let lane = |(index, group): (usize, &[Target])| {
-        let own = routed.iter().filter(|(lane, _)| *lane == Some(index));
+    let traffic = Traffic { sources, layout, card, shop };
+
+    let mut lanes = if layout.bar.height() > 0.0 { traffic.to_bar() } else { traffic.to_nodes() };
+    let cables = sources.scene.things.cables.iter().filter(|_| cables::has_links(layout));
+    lanes.extend(cables.filter_map(|cable| traffic.of_copies(cable)));
+    lanes
+}
+
+impl Traffic<'_> {
+    fn visits(&self) -> &[Visit] {
+        self.shop.map_or(&[], |shop| &shop.visits)
+    }
+
+    /// One of `count` lanes, which begins below the shop at `x`.
+    fn lane(
+        &self,
+        x: f64,
+        count: usize,
+        mut visits: Vec<Visit>,
+        route: impl Fn(Point) -> Route,
+    ) -> Lane {
+        let is_down = self.shop.is_some_and(|shop| matches!(shop.state, ShopState::Down { .. }));
         let is_refused = |visit: &Visit| visit.outcome == Outcome::TurnedAway;
-        let mut visits: Vec<Visit> = own.map(|&(_, visit)| visit).collect();
-        let is_crowded = count > 2 && all.len() >= 30 && visits.len() * 3 > all.len() * 2;
+        let all = self.visits().len();
+        let is_crowded = count > 2 && all >= CROWD_MIN && visits.len() * 3 > all * 2;
+
         // Repeating earlier sales would suggest that they go on.
-        visits.retain(|visit| is_refused(visit) || !is_down && !has_stopped(sources, visit));
-        let Target { master, end, .. } = group[group.len() / 2];
-        let x = card.x_at(0.17 + 0.66 * (index as f64 + 0.5) / count as f64);
+        visits.retain(|visit| is_refused(visit) || !is_down && !has_stopped(self.sources, visit));
+        let waits = self.shop.is_some_and(|shop| shop.uses_wait);
         Lane {
-            route: Route::from(Point::new(x, card.bottom.max(layout.clients.bottom))).descend(end),
-            hue: master.and_then(|port| layout.hue(port)),
-            radius: if layout.is_narrow() { 4.0 } else { 5.5 },
-            top: card.bottom,
+            route: route(Point::new(x, self.card.bottom.max(self.layout.clients.bottom))),
+            hue: None,
+            radius: if self.layout.is_narrow() { 4.5 } else { 6.0 },
+            cargo: if waits { Cargo::AwaitedRequests } else { Cargo::Requests },
+            top: self.card.bottom,
             is_crowded,
             is_blocked: is_down || visits.iter().any(is_refused),
             visits,
         }
-    };
-    let mut lanes: Vec<Lane> = groups.enumerate().map(lane).collect();
-    let nodes = sources.stage.nodes.iter().filter(|_| layout.density == Density::Cards);
-    let branches: Vec<Lane> = nodes.filter_map(|node| branch(sources, &lanes, node)).collect();
-    lanes.extend(branches);
-    lanes
+    }
+
+    /// A lane to each node that owns slots, or that customers go to for another reason.
+    fn to_nodes(&self) -> Vec<Lane> {
+        let (stage, layout) = (self.sources.stage, self.layout);
+        let visits_at = |port: u16| self.visits().iter().filter(move |it| it.node == Some(port));
+        let is_asked = |node: &&NodeOnStage| {
+            let is_server = stage.ring.is_empty() && node.role == RoleOnStage::Master;
+            stage.ring.iter().any(|arc| arc.owner == Some(node.port))
+                || is_server && node.truth != ProcessStatus::Gone
+                || visits_at(node.port).any(|it| it.outcome != Outcome::TurnedAway || is_server)
+        };
+
+        let asked: Vec<_> = stage.nodes.iter().filter(is_asked).take(LANES_MAX).collect();
+        let lane = |node: &&NodeOnStage| {
+            let spot = *layout.spots.get(&node.port)?;
+            let x =
+                routes::entry_x(layout, spot).clamp(self.card.left + 12.0, self.card.right - 12.0);
+            let visits = visits_at(node.port).copied().collect();
+            let lane =
+                self.lane(x, asked.len(), visits, |start| routes::down_to(layout, start, spot));
+            Some(Lane { hue: spot.hue, ..lane })
+        };
+        asked.iter().filter_map(lane).collect()
+    }
+
+    /// A lane to each range of slots, and then the branches from the bar to single nodes.
+    fn to_bar(&self) -> Vec<Lane> {
+        let (sources, layout) = (self.sources, self.layout);
+        let ring = &sources.stage.ring;
+        let groups = ring.chunks(ring.len().div_ceil(LANES_MAX).max(1));
+        let count = groups.len();
+
+        let lane = |(index, group): (usize, &[SlotArc])| {
+            let gets = |visit: &&Visit| match visit.slot {
+                Some(slot) => {
+                    (group[0].slots.first..=group[group.len() - 1].slots.last).contains(&slot)
+                }
+                None => group.iter().any(|arc| arc.owner == visit.node),
+            };
+            let visits = self.visits().iter().filter(gets).copied().collect();
+
+            let middle = &group[group.len() / 2];
+            let end = Point::new(lane_x(sources, middle.slots), layout.bar.top);
+            let x = self.card.x_at(0.17 + 0.66 * (index as f64 + 0.5) / count as f64);
+            let lane = self.lane(x, count, visits, |start| Route::from(start).descend(end));
+            Lane { hue: middle.owner.and_then(|port| layout.hue(port)), ..lane }
+        };
+        let mut lanes: Vec<Lane> = groups.enumerate().map(lane).collect();
+
+        let nodes = sources.stage.nodes.iter().filter(|_| layout.density == Density::Cards);
+        let branches: Vec<Lane> = nodes.filter_map(|node| branch(sources, &lanes, node)).collect();
+        lanes.extend(branches);
+        lanes
+    }
+
+    fn of_copies(&self, cable: &Cable) -> Option<Lane> {
+        self.shop.filter(|shop| !shop.visits.is_empty() && !cable.copies.is_empty())?;
+        let copy = |&age| Visit { age, slot: None, node: None, outcome: Outcome::Sold };
+        Some(Lane {
+            route: cables::route(self.layout, cable.master, cable.replica)?,
+            hue: self.layout.hue(cable.replica),
+            radius: 4.5,
+            visits: cable.copies.iter().map(copy).collect(),
+            cargo: Cargo::Copies,
+            top: 0.0,
+            is_crowded: false,
+            is_blocked: false,
+        })
+    }
 }
 
-/// The lane to a node that serves slots of another: a replica, the target of ASK, or a master
-/// that does not know that it was replaced.
+/// The lane to a node that the bar does not lead to: an owner in a lower row, a replica, the
+/// target of ASK, or a master that does not know that it was replaced.
 fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane> {
     let (layout, open) = (sources.layout, &sources.scene.node(node.port)?.keys.open);
     let is_reader = node.role != RoleOnStage::Master && sources.scene.shop.as_ref()?.uses_replicas;
     let owns_slots = sources.stage.ring.iter().any(|arc| arc.owner == Some(node.port));
     let is_replaced = node.role == RoleOnStage::Master && !node.slots.is_empty() && !owns_slots;
+    let spot = *layout.spots.get(&node.port)?;
+    let is_low_owner = owns_slots && spot.row > 0 && !layout.has_zones;
     let is_here = |visit: &&Visit| {
         let is_asked = open.iter().any(|open| open.is_importing && Some(open.slot) == visit.slot);
-        visit.node == Some(node.port) && (is_reader || is_asked || is_replaced)
+        visit.node == Some(node.port) && (is_reader || is_asked || is_replaced || is_low_owner)
     };
     let trunk = lanes.iter().find(|lane| lane.visits.iter().any(|visit| is_here(&visit)))?;
-    let spot = *layout.spots.get(&node.port)?;
 
     // After ASK, a customer sets out again. A lane from the first node would look as if that one
     // forwarded the request.
@@ -100,62 +203,34 @@ fn branch(sources: &Sources, lanes: &[Lane], node: &NodeOnStage) -> Option<Lane>
                 Point::new(end.x.clamp(shop.x_at(0.05), shop.x_at(0.95)), trunk.route.at(0.0).y);
             (Route::from(start).descend(end), shop.bottom)
         }
-        None => (routes::from_bar(layout, trunk.route.end().x, spot), layout.bar.bottom),
+        None => {
+            let start = Point::new(trunk.route.end().x, layout.bar.bottom);
+            (routes::down_to(layout, start, spot), layout.bar.bottom)
+        }
     };
     Some(Lane {
         route,
         hue: layout.hue(node.port),
         radius: trunk.radius * 0.75,
         visits: trunk.visits.iter().filter(is_here).copied().collect(),
+        cargo: trunk.cargo,
         top,
         is_crowded: false,
         is_blocked: false,
     })
 }
 
-/// A range of slots, or a master outside a cluster, to which requests go.
-struct Target {
-    master: Option<u16>,
-    slots: Option<SlotRange>,
-    /// The point at which its lane ends.
-    end: Point,
+/// The slot of the shop's hot key, or else the one slot that all its latest requests are in.
+pub fn hot_slot(shop: &Shop) -> Option<Slot> {
+    let first = shop.visits.first().and_then(|visit| visit.slot);
+    let is_shared =
+        shop.visits.len() >= CROWD_MIN / 2 && shop.visits.iter().all(|it| it.slot == first);
+    shop.hot_key.as_ref().map(|&(_, slot)| slot).or(first.filter(|_| is_shared))
 }
 
-/// The targets from left to right.
-fn targets(sources: &Sources) -> Vec<Target> {
-    let (stage, layout) = (sources.stage, sources.layout);
-    let on_bar = stage.ring.iter().map(|arc| {
-        let end = Point::new(end_x(layout, arc.owner, lane_x(sources, arc.slots)), layout.bar.top);
-        Target { master: arc.owner, slots: Some(arc.slots), end }
-    });
-    let standalone =
-        stage.nodes.iter().filter(|node| stage.ring.is_empty() && node.role == RoleOnStage::Master);
-    let on_card = standalone.filter_map(|node| {
-        let area = layout.spots.get(&node.port).filter(|spot| spot.row == 0)?.area;
-        Some(Target {
-            master: Some(node.port),
-            slots: None,
-            end: Point::new(area.x_at(0.5), area.top),
-        })
-    });
-    let mut targets: Vec<Target> = on_bar.chain(on_card).collect();
-    targets.sort_by(|one, other| one.end.x.total_cmp(&other.end.x));
-    targets
-}
-
-/// Moves the end of a lane above its owner's card, if there is no bar to join the two. After a
-/// reshard, the slots of a master are scattered.
-fn end_x(layout: &Layout, owner: Option<u16>, x: f64) -> f64 {
-    let has_bar = layout.bar.bottom > layout.bar.top;
-    match owner.and_then(|port| layout.area(port)) {
-        Some(card) if !has_bar && !(card.left..=card.right).contains(&x) => card.x_at(0.5),
-        _ => x,
-    }
-}
-
-/// The x coordinate at which a lane meets a range: at the hot key, or else in its middle.
+/// The x coordinate at which a lane meets a range: at the hot slot, or else in its middle.
 pub fn lane_x(sources: &Sources, SlotRange { first, last }: SlotRange) -> f64 {
-    let hot = sources.scene.shop.as_ref().and_then(|shop| Some(shop.hot_key.as_ref()?.1));
+    let hot = sources.scene.shop.as_ref().and_then(hot_slot);
     let hot = hot.filter(|slot| (first..=last).contains(slot)).map(Slot::number);
     sources.layout.slot_x(hot.unwrap_or(first.number().midpoint(last.number())).into())
 }
@@ -165,113 +240,47 @@ fn has_stopped(sources: &Sources, visit: &Visit) -> bool {
     node.is_some_and(|node| node.truth == ProcessStatus::Gone)
 }
 
-impl Target {
-    fn gets(&self, sources: &Sources, visit: &Visit) -> bool {
-        if let Some((slots, slot)) = self.slots.zip(visit.slot) {
-            return (slots.first..=slots.last).contains(&slot);
-        }
-        let role = visit.node.and_then(|port| Some(sources.node(port)?.role));
-        visit.node == self.master || role == Some(RoleOnStage::Replica { of: self.master })
-    }
-}
+/// Labels the lane of the lesson's key with the division that chooses it. With slots, the key has
+/// a pin on the bar instead.
+pub fn way(sources: &Sources, lanes: &[Lane], labels: &mut Labels) -> Option<Element> {
+    let way = sources.way()?;
+    let (key, hash, divisor) = (&way.key, way.slot, way.divisor?);
+    let rest = u32::from(hash.number()) % divisor;
+    let words =
+        message!("{key}: hash {hash} \u{f7} {divisor} leaves {rest}", key, hash, divisor, rest);
 
-impl Lane {
-    /// How far marks may lie to either side of the route.
-    pub fn spread(&self) -> f64 {
-        if self.is_crowded { 1.5 * self.radius } else { 0.0 }
-    }
-
-    /// The number of marks that fit along the lane without touching.
-    pub fn room(&self) -> usize {
-        let spacing = self.radius * if self.is_crowded { 1.2 } else { 2.8 };
-        (self.route.at(0.0).distance(self.route.end()) / spacing).max(1.0) as usize
-    }
-
-    pub(crate) fn draw(&self, sources: &Sources) -> Element {
-        let start = self.route.at(0.0);
-        let stem = format!("M{} {}V{}", px(start.x), px(self.top), px(start.y));
-        let road = path(&["road"], stem + &self.route.path())
-            .with(Attribute::StrokeWidth, px(3.2 * self.radius + 2.0 * self.spread()));
-        let marks = if sources.has_moving_customers {
-            self.moving_marks(sources)
-        } else {
-            self.still_marks()
-        };
-        group(&["shop-lane", hue_class(self.hue), if self.is_blocked { "refusing" } else { "" }])
-            .child(road)
-            .child(marks)
-    }
-
-    /// Places each request by its age, so that it travels the lane while it is recent.
-    fn moving_marks(&self, sources: &Sources) -> Element {
-        let mut marks = group(&[]);
-        for visit in &self.visits {
-            let part = visit.age.micros() as f64 / TRAVEL_MICROS;
-            if part > 1.0 {
-                continue;
-            }
-            let dot = |class| circle(&[class], Point::default(), self.radius);
-            let mark = match visit.outcome {
-                Outcome::Sold => dot("visits-sold"),
-                Outcome::Unconfirmed => dot("visits-unconfirmed"),
-                Outcome::TurnedAway => path(&["visits-turned-away"], "M-5-5 5 5M5-5-5 5".into()),
-            };
-            let key = sources.stage.elapsed.saturating_sub(visit.age).micros().to_string();
-            marks = marks.child(moving(key, &[], self.route.at(part)).child(mark));
-        }
-        marks
-    }
-
-    /// Spreads the requests evenly. The lab hides these marks while it animates its own.
-    fn still_marks(&self) -> Element {
-        let radius = self.radius;
-        let count = self.visits.len().min(self.room());
-        let (mut sold, mut unconfirmed, mut refused) =
-            (String::new(), String::new(), String::new());
-        for index in 0..count {
-            let visit = self.visits[self.visits.len() - 1 - index * self.visits.len() / count];
-            let aside = self.spread() * if index % 2 == 0 { 1.0 } else { -1.0 };
-            let at = self.route.at((index as f64 + 0.5) / count as f64).plus(aside, 0.0);
-            let (left, side) = (px(at.x - radius), px(2.0 * radius));
-            let disc = format!("M{left} {}a1 1 0 0 0 {side} 0a1 1 0 0 0-{side} 0", px(at.y));
-            match visit.outcome {
-                Outcome::Sold => sold += &disc,
-                Outcome::Unconfirmed => unconfirmed += &disc,
-                Outcome::TurnedAway => {
-                    let top = px(at.y - radius);
-                    refused += &format!("M{left} {top}l{side} {side}m0-{side}l-{side} {side}");
-                }
-            }
-        }
-        group(&["visits"])
-            .child(path(&["visits-sold"], sold))
-            .child(path(&["visits-unconfirmed"], unconfirmed))
-            .child(path(&["visits-turned-away"], refused))
-    }
+    let hue = sources.layout.hue(way.asked);
+    let lane = lanes.iter().find(|lane| lane.hue == hue && lane.cargo != Cargo::Copies)?;
+    let placed = labels.pill(&sources.render(&words), &lane.route)?;
+    Some(group(&["key-way", "solid", "tone-own", hue_class(hue)]).decorative().child(pill(&placed)))
 }
 
 #[cfg(test)]
 mod tests {
-    use hashslot_base::Layers;
+    use hashslot_base::{Layer, Layers};
+    use hashslot_message::English;
 
     use super::*;
     use crate::geometry::Size;
-    use crate::tests::Run;
+    use crate::tests::{Monospace, Run};
     use crate::{LayoutPlan, LessonNeeds};
 
     #[test]
-    fn without_the_bar_a_lane_ends_at_the_owner_of_its_slots() {
-        let run = Run::of(3, 0, &["$ shop open 20/s", "$ run 1s"]);
-        let needs = LessonNeeds::of(&run.lesson);
-        let layers: Layers = [hashslot_base::Layer::Shop].into_iter().collect();
-        let plan = LayoutPlan::of(&run.snapshot(), &run.lesson.front.cluster, needs, layers);
-        let size = Size { width: 900.0, height: 600.0 };
-        let with_bar = plan.layout(size);
-        let without_bar = plan.for_side().layout(size);
+    fn without_the_bar_the_customers_of_a_new_master_reach_its_card() {
+        let run = Run::of(3, 1, &["$ shop open 20/s", "$ run 1s", "$ kill 7001", "$ run 15s"]);
+        let (snapshot, front) = (run.snapshot(), &run.lesson.front);
+        let layers: Layers = [Layer::Shop].into_iter().collect();
+        let plan = LayoutPlan::of(&snapshot, &front.cluster, LessonNeeds::default(), layers);
+        let layout = plan.for_side().layout(Size { width: 900.0, height: 600.0 });
+        let sources =
+            Sources::new(&snapshot, (&front.staging, layers), &layout, &English, &Monospace);
 
-        let left_edge = with_bar.bar.left;
-        assert_eq!(end_x(&with_bar, Some(7002), left_edge), left_edge);
-        let card = without_bar.area(7002).unwrap();
-        assert_eq!(end_x(&without_bar, Some(7002), left_edge), card.x_at(0.5));
+        let lanes = lanes(&sources, &layout);
+        let requests = lanes.iter().filter(|lane| lane.cargo == Cargo::Requests);
+        let reached = requests.filter_map(|lane| {
+            let end = lane.route.at(1.0);
+            layout.spots.iter().find(|(_, spot)| spot.area.grown(1.0).contains(end)).map(|it| *it.0)
+        });
+        assert_eq!(Vec::from_iter(reached), [7000, 7002, 7004]);
     }
 }

@@ -2,6 +2,7 @@
 
 pub(super) mod chart;
 mod lanes;
+mod marks;
 
 use hashslot_message::{Message, join_sentences, message, plural};
 use hashslot_view::shop::{Shop, ShopState};
@@ -10,8 +11,8 @@ use super::shapes::{group, head, path, rect, text, translate};
 use crate::geometry::{Point, Rect, px};
 use crate::markup::{Attribute, Element, Markup};
 use crate::{Font, Sources, duration};
-pub use lanes::Lane;
-pub(super) use lanes::{lane_x, lanes};
+pub use lanes::{Cargo, Lane};
+pub(super) use lanes::{hot_slot, lane_x, lanes, way};
 
 /// A narrower card has short labels.
 const WIDE_MIN: f64 = 560.0;
@@ -88,8 +89,9 @@ impl ShopCard {
             count: (!self.is_covered).then_some(count),
             label: [long.clone(), short.unwrap_or(long)],
         };
+        // A lost order was sold all the same, and a count that falls would look like a mistake.
         let mut counters = vec![
-            counter("sold", total.sold, message!("sold"), None),
+            counter("sold", total.sold + total.lost, message!("sold"), None),
             counter("turned-away", total.turned_away, message!("turned away"), None),
         ];
         if self.shop.uses_wait || total.unconfirmed > 0 {
@@ -150,7 +152,7 @@ impl ShopCard {
             false if sources.level.is_some_and(|level| level.is_waiting) => {
                 message!("time stands still until your next move")
             }
-            false => message!("each dot is a customer"),
+            false => message!("each square is a customer's request"),
         });
         let has_legend = area.width() >= WIDE_MIN && !self.is_covered;
         let room = if has_legend { area.right - left } else { 0.0 };

@@ -1,0 +1,145 @@
+//! The words in which a node says what it believes, in its bubble and in the text alternative.
+
+use hashslot_message::{Arg, Message, message, plural};
+use hashslot_node::{Design, Designs};
+use hashslot_view::scene::things::{Belief, KeyWay};
+
+use crate::rows::Tone;
+
+/// What a node says.
+pub struct Words {
+    pub head: Message,
+    /// The reason or the consequence, for a second line.
+    pub detail: Option<Message>,
+    /// Replaces both lines where there is no room for them.
+    pub short: Message,
+    pub tone: Tone,
+    /// The share of a timer that has passed.
+    pub timer: Option<f64>,
+}
+
+impl Words {
+    fn new(tone: Tone, head: Message) -> Words {
+        Words { short: head.clone(), head, detail: None, tone, timer: None }
+    }
+
+    fn or(self, short: Message) -> Words {
+        Words { short, ..self }
+    }
+
+    fn then(self, detail: Message) -> Words {
+        Words { detail: Some(detail), ..self }
+    }
+
+    fn timed(self, passed: u64, whole: u64) -> Words {
+        Words { timer: Some((passed as f64 / whole.max(1) as f64).min(1.0)), ..self }
+    }
+
+    /// The answer of the node that the shop asks for the lesson's key.
+    pub fn of_way(way: &KeyWay) -> Words {
+        let key = &way.key;
+        match way.is_found {
+            true => Words::new(Tone::Good, message!("I have {key}", key)),
+            false => Words::new(Tone::Bad, message!("I have no {key}", key)),
+        }
+    }
+
+    /// The words name no mechanism that `designs` lack.
+    pub fn of(belief: Belief, designs: Designs) -> Words {
+        match belief {
+            Belief::Waits { peer, waited, timeout } => {
+                let node = Arg::Node(peer);
+                Words::new(Tone::Warn, message!("{node} is silent", node))
+                    .or(message!("{node}?", node))
+                    .timed(waited.millis(), timeout.millis())
+            }
+            Belief::Suspects { peer, agreeing, masters } => {
+                suspicion(Arg::Node(peer), (agreeing, masters), designs)
+            }
+            Belief::HasFailed { peer } => failure(Arg::Node(peer), designs),
+            Belief::Hears { peer } => {
+                Words::new(Tone::Good, message!("I still hear {node}", node = Arg::Node(peer)))
+                    .or(message!("I hear {node}", node = Arg::Node(peer)))
+            }
+            Belief::Misses { count } => silence(count, designs),
+            Belief::IsInMinority => Words::new(Tone::Bad, message!("I hear no majority"))
+                .then(message!("so I stop selling"))
+                .or(message!("I stop")),
+
+            Belief::AwaitsTurn { rank, left } => {
+                // The longest wait of a rank: half a second, a random half, and one per rank.
+                let longest = 1_000 * (rank + 1);
+                let words = match rank {
+                    0 => Words::new(Tone::Own, message!("I will ask for votes")),
+                    _ => Words::new(Tone::Plain, message!("My copy is older"))
+                        .then(message!("so I wait longer")),
+                };
+                words.or(message!("I wait")).timed(longest.saturating_sub(left.millis()), longest)
+            }
+            Belief::AsksForVotes => Words::new(Tone::Own, message!("Vote for me?")),
+            Belief::WasNotElected => Words::new(Tone::Bad, message!("Too few votes")),
+            Belief::IsTooOld => Words::new(Tone::Bad, message!("My copy is too old")),
+            Belief::WasElected => Words::new(Tone::Good, message!("I was elected")),
+            Belief::TookOver => {
+                Words::new(Tone::Bad, message!("I took over")).then(message!("and asked nobody"))
+            }
+            Belief::Voted { candidate } => {
+                Words::new(Tone::Own, message!("I voted for {node}", node = Arg::Node(candidate)))
+                    .or(message!("I voted"))
+            }
+
+            Belief::SteppedDown { winner } => {
+                let reason = match designs.has(Design::LastClaimWins) {
+                    true => message!("its claim came last"),
+                    false => message!("its claim is newer"),
+                };
+                Words::new(Tone::Plain, message!("I follow {node}", node = Arg::Node(winner)))
+                    .then(reason)
+            }
+            Belief::LacksOwner { slots } => {
+                let range = format!("{}\u{2013}{}", slots.first, slots.last);
+                Words::new(Tone::Bad, message!("Who has slots {range}?", range))
+                    .or(message!("slots missing"))
+            }
+            Belief::Learned { peer, source } => {
+                let (node, source) = (Arg::Node(peer), Arg::Node(source));
+                Words::new(Tone::Good, message!("{source} told me of {node}", source, node))
+                    .or(message!("new: {node}", node))
+            }
+        }
+    }
+}
+
+fn suspicion(node: Arg, (agreeing, masters): (u64, u64), designs: Designs) -> Words {
+    let words =
+        Words::new(Tone::Warn, message!("{node} may be dead", node)).or(message!("{node}?", node));
+    if designs.has(Design::DecidesAlone) || designs.has(Design::CountsTheLiving) {
+        return words;
+    }
+    words.then(plural!(
+        agreeing,
+        "{count} of {masters} masters says so",
+        "{count} of {masters} masters say so",
+        masters
+    ))
+}
+
+fn failure(node: Arg, designs: Designs) -> Words {
+    let words = Words::new(Tone::Bad, message!("{node} has failed", node))
+        .or(message!("{node} failed", node));
+    match designs {
+        _ if designs.has(Design::DecidesAlone) => words,
+        _ if designs.has(Design::CountsTheLiving) => words.then(message!("all that answer agree")),
+        _ => words.then(message!("most masters agree")),
+    }
+}
+
+fn silence(count: usize, designs: Designs) -> Words {
+    let head = plural!(count, "{count} master is silent", "{count} masters are silent");
+    let words = Words::new(Tone::Warn, head).or(message!("{count} are silent", count));
+    match designs {
+        _ if designs.has(Design::CountsTheLiving) => words.then(message!("so they do not count")),
+        _ if designs.has(Design::MinorityServes) => words.then(message!("but I keep selling")),
+        _ => words,
+    }
+}
