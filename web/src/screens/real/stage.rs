@@ -19,10 +19,7 @@ pub fn Stage(Props { cluster }: &Props) -> Html {
     let size = use_size(&root);
     let layers = use_state_eq(ObservedCluster::layers);
     let chosen = use_state_eq(|| None::<u16>);
-    let on_node = use_callback(chosen.setter(), |hit: Hit, chosen| {
-        let (Hit::Card(port) | Hit::Invitation(port)) = hit;
-        chosen.set(Some(port));
-    });
+    let on_node = use_callback(chosen.setter(), |hit: Hit, chosen| chosen.set(Some(hit.port())));
     let on_layers = use_callback(layers.setter(), |chosen, layers| layers.set(chosen));
     let picture = size.map(|size| {
         let layout = Rc::new(cluster.layout(size));

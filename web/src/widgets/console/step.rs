@@ -3,7 +3,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_lab::PlayedLine;
-use hashslot_lesson::readable::{Format, wait_sentence, workload_sentence};
+use hashslot_lesson::readable::{Format, fault_sentence, wait_sentence, workload_sentence};
 use hashslot_message::{Arg, Message, message};
 use hashslot_sim::step::{ClientKind, Line, Step};
 use hashslot_view::{EventCategory, EventDescription};
@@ -30,9 +30,15 @@ pub fn badge(is_simulated: bool) -> Option<String> {
 }
 
 /// The sentence for a step of the user, with the names that the cards show.
-pub fn own_step(line: &str) -> Message {
+fn own_step(line: &str) -> Message {
     let sentence = Step::parse(line).ok().and_then(|step| in_words(&step, None));
     sentence.unwrap_or_else(|| message!("You: {text}", text = node_names().in_step(line)))
+}
+
+/// The caption for a step of the user. The lists of events keep a fault as the line to type.
+pub fn step_caption(line: &str) -> Message {
+    let fault = Step::parse(line).ok().and_then(|step| fault_sentence(&step));
+    fault.unwrap_or_else(|| own_step(line))
 }
 
 /// The sentence for a step that only arranges the scene, and so is no command to learn.
@@ -102,6 +108,13 @@ mod tests {
     fn the_first_step_of_the_sandbox_is_said_in_words() {
         let said = own_step("$ workload 50/s keys 100").english();
         assert_eq!(said, "Customers arrive, with 50 requests per second.");
+    }
+
+    #[test]
+    fn the_caption_says_a_fault_in_words_and_keeps_a_command() {
+        assert_eq!(step_caption("$ heal").english(), "You repair the network.");
+        assert_eq!(step_caption("$ kill 7001").english(), "You stop 7001.");
+        assert_eq!(step_caption("> GET foo").english(), "You: > GET foo");
     }
 
     #[test]

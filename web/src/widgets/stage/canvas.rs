@@ -18,7 +18,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};
 use yew::prelude::*;
 
-use super::sprites::{self, LOOP_MS, MESSAGES_MAX, Sprite, SpriteKind};
+use super::sprites::{self, LOOP_MS, MESSAGES_MAX, Mark, Sprite};
 
 /// The usual time between two view states while time flows.
 const UPDATE_MS: f64 = 100.0;
@@ -155,47 +155,61 @@ impl AnimatorState {
         context.save();
         context.scale(scale, scale).ok();
         context.set_line_cap("round");
-        context.set_line_width(2.6);
+        context.set_line_width(1.6);
+        let mut colour = |token| {
+            let value = || colour_of(canvas, token).unwrap_or_default();
+            colours.entry(token).or_insert_with(value).clone()
+        };
+        context.set_stroke_style_str(&colour("--on"));
+
         let mut current = "";
         for sprite in messages.iter().chain(customers.iter()) {
-            let Some((place, opacity)) = sprite.at(now_ms) else { continue };
-            let token = colour_token(sprite.kind);
+            let Some((mark, place, opacity)) = sprite.at(now_ms) else { continue };
+            let token = colour_token(mark);
             if std::mem::replace(&mut current, token) != token {
-                let colour = colours
-                    .entry(token)
-                    .or_insert_with(|| colour_of(canvas, token).unwrap_or_default());
-                context.set_fill_style_str(colour);
-                context.set_stroke_style_str(colour);
+                context.set_fill_style_str(&colour(token));
             }
             context.set_global_alpha(opacity);
-            paint_mark(&context, sprite.kind, place);
+            paint_mark(&context, mark, place);
         }
         context.restore();
         self.request_frame();
     }
 }
 
-/// Paints a disc, a ring for an unconfirmed order, or a cross for a refusal.
-fn paint_mark(context: &CanvasRenderingContext2d, kind: SpriteKind, Point { x, y }: Point) {
-    let (outcome, radius) = match kind {
-        SpriteKind::Message { .. } => (Outcome::Sold, 3.0),
-        SpriteKind::Customer { outcome, radius, .. } => (outcome, radius),
-    };
-    context.begin_path();
-    if outcome == Outcome::TurnedAway {
-        for rise in [radius, -radius] {
-            context.move_to(x - radius, y - rise);
-            context.line_to(x + radius, y + rise);
+/// Paints a square for a tile, or a disc. That of an answer has a tick, a dash or an X.
+fn paint_mark(context: &CanvasRenderingContext2d, mark: Mark, Point { x, y }: Point) {
+    let (radius, strokes): (f64, &[[f64; 4]]) = match mark {
+        Mark::Tile { radius, .. } => {
+            return context.fill_rect(x - radius, y - radius, 2.0 * radius, 2.0 * radius);
         }
-    } else {
-        // It fails only for a negative radius.
-        context.arc(x, y, radius, 0.0, TAU).ok();
+        Mark::Message => (2.0, &[]),
+        Mark::Answer { outcome: Outcome::Sold, radius } => {
+            (radius, &[[-0.5, 0.0, -0.15, 0.35], [-0.15, 0.35, 0.5, -0.35]])
+        }
+        Mark::Answer { outcome: Outcome::Unconfirmed, radius } => {
+            (radius, &[[-0.5, 0.0, 0.5, 0.0]])
+        }
+        Mark::Answer { outcome: Outcome::TurnedAway, radius } => {
+            (radius, &[[-0.4, -0.4, 0.4, 0.4], [0.4, -0.4, -0.4, 0.4]])
+        }
+    };
+
+    context.begin_path();
+    // It fails only for a negative radius.
+    context.arc(x, y, radius + 1.0, 0.0, TAU).ok();
+    context.fill();
+
+    context.begin_path();
+    for [from_x, from_y, to_x, to_y] in strokes {
+        context.move_to(x + from_x * radius, y + from_y * radius);
+        context.line_to(x + to_x * radius, y + to_y * radius);
     }
-    if outcome == Outcome::Sold { context.fill() } else { context.stroke() }
+    context.stroke();
 }
 
-/// The custom property of `tokens.css` that has a sprite's colour.
-fn colour_token(kind: SpriteKind) -> &'static str {
+/// The custom property of `tokens.css` that has a mark's colour.
+fn colour_token(mark: Mark) -> &'static str {
     const SHARDS: [&str; 8] = [
         "--shard-a",
         "--shard-b",
@@ -206,11 +220,12 @@ fn colour_token(kind: SpriteKind) -> &'static str {
         "--shard-g",
         "--shard-h",
     ];
-    match kind {
-        SpriteKind::Customer { outcome: Outcome::TurnedAway, .. } => "--fail",
-        SpriteKind::Customer { outcome: Outcome::Unconfirmed, .. } => "--pfail",
-        SpriteKind::Customer { hue: Some(hue), .. } => SHARDS[usize::from(hue) % SHARDS.len()],
-        _ => "--line",
+    match mark {
+        Mark::Answer { outcome: Outcome::Sold, .. } => "--ok",
+        Mark::Answer { outcome: Outcome::TurnedAway, .. } => "--fail",
+        Mark::Answer { outcome: Outcome::Unconfirmed, .. } => "--pfail",
+        Mark::Tile { hue: Some(hue), .. } => SHARDS[usize::from(hue) % SHARDS.len()],
+        Mark::Tile { hue: None, .. } | Mark::Message => "--line",
     }
 }
 

@@ -23,6 +23,15 @@ pub enum Hit {
     Card(u16),
     /// The button with which a tour names the next move.
     Invitation(u16),
+    /// The card, by Enter or Space.
+    Key(u16),
+}
+
+impl Hit {
+    pub fn port(self) -> u16 {
+        let (Hit::Card(port) | Hit::Invitation(port) | Hit::Key(port)) = self;
+        port
+    }
 }
 
 /// The handlers for the interactive parts of a tree.
@@ -103,7 +112,7 @@ fn Node(NodeProps { card, on_open }: &NodeProps) -> Html {
         if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             event.stop_propagation();
-            on_open.emit(Hit::Card(port));
+            on_open.emit(Hit::Key(port));
         }
     });
     let mut tag = Handlers::default().tag(card.button(&BrowserFonts));

@@ -1,7 +1,7 @@
 //! The stage's open context menu. The lab's `menu` lists its items, and this carries one out.
 //!
-//! A click on a node opens its menu in every activity; only a labelled button acts. The menu leads
-//! to the node's links, so that links need no tab stops of their own.
+//! A click on a node opens its menu, unless a task leaves no choice. The menu leads to the node's
+//! links, so that links need no tab stops of their own.
 
 use std::rc::Rc;
 use std::sync::Arc;

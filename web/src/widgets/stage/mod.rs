@@ -35,6 +35,7 @@ use std::sync::Arc;
 use gloo::utils::window;
 use hashslot_base::{Layer, Layers, SimDuration, Slot};
 use hashslot_lab::menu::Target;
+use hashslot_lab::menu::task::Click;
 use hashslot_lesson::format::{Block, Framing, Gesture, LookTarget, Predict};
 pub use hashslot_stage::duration;
 use hashslot_stage::{
@@ -135,12 +136,20 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_due =
         |shown: &&ViewState| is_judged && (is_still && shown.level.is_none() || shown.is_caught_up);
     let survival = use_survival(props.shown.as_deref().filter(is_due), props.motion);
-    // The last slot that the learner has selected. An action or another level ends the selection.
+    // The last slot and the node that the learner has selected, until an action or another level.
     let selected = use_state_eq(|| None::<Slot>);
     let actions = found.and_then(|(shown, _)| Some(shown.level.as_ref()?.actions));
     let file = props.lesson.as_ref().map(|lesson| lesson.file.clone());
-    use_effect_with((file, actions, selected.setter()), |(.., selected)| selected.set(None));
-    let offers = found.and_then(|(shown, lesson)| Offers::of(lesson, shown, *selected));
+    let selected_node = use_state_eq(|| None::<u16>);
+    use_effect_with(
+        (file, actions, selected.setter(), selected_node.setter()),
+        |(.., slot, node)| {
+            slot.set(None);
+            node.set(None);
+        },
+    );
+    let offers =
+        found.and_then(|(shown, lesson)| Offers::of(lesson, shown, (*selected, *selected_node)));
     let plan = props.shown.as_ref().zip(setup).map(|(shown, setup)| {
         let plan = LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes))
@@ -152,14 +161,16 @@ pub fn StagePanel(props: &Props) -> Html {
     });
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
-    let on_node = use_callback(offers.clone(), {
+    let on_node = use_callback((offers.clone(), *selected_node), {
         let (client, open, chosen) = (client.clone(), open.setter(), chosen.setter());
-        move |hit: Hit, offers| {
-            let (Hit::Card(port) | Hit::Invitation(port)) = hit;
+        let select = selected_node.setter();
+        move |hit: Hit, (offers, selected)| {
+            let port = hit.port();
             chosen.set(Some(port));
-            match (hit, offers.as_ref().and_then(|offers| offers.only_move(port))) {
-                (Hit::Invitation(_), Some(what)) => client.play_move(what.clone()),
-                _ => open.set(Some(Target::Node(port))),
+            match offers.as_ref().map_or(Click::Menu, |offers| offers.effect_of(hit)) {
+                Click::Play(what) => client.play_move(what),
+                Click::Select => select.set(Some(port).filter(|_| *selected != Some(port))),
+                Click::Menu => open.set(Some(Target::Node(port))),
             }
         }
     });
@@ -224,12 +235,10 @@ pub fn StagePanel(props: &Props) -> Html {
         let open = open.setter();
         Callback::from(move |which| open.set(Some(which)))
     });
-    let on_ground = on_target.clone().map(|on_target| {
-        let shown = shown.clone();
-        Callback::from(move |click| {
-            targets::location_at(&click, &shown).into_iter().for_each(|it| on_target.emit(it))
-        })
-    });
+    let on_ground = match &offers {
+        Some(offers) => Some(targets::on_cable(offers, &client)),
+        None => on_target.as_ref().map(|on_target| targets::on_location(shown, on_target)),
+    };
     let on_link = on_target.filter(|_| !has_curtain);
     let placing = node_drag.on_down.is_some().then_some("placing");
     html! {

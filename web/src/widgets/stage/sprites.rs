@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use hashslot_base::SimDuration;
 use hashslot_stage::geometry::{Point, Route};
-use hashslot_stage::{Lane, Picture};
+use hashslot_stage::{Cargo, Lane, Picture};
 use hashslot_view::Flight;
 use hashslot_view::scene::Party;
 use hashslot_view::shop::{Outcome, Visit};
@@ -14,9 +14,8 @@ use hashslot_view::shop::{Outcome, Visit};
 use crate::lab::ViewState;
 
 const MESSAGE_MS: f64 = 350.0;
-const CUSTOMER_MS: f64 = 800.0;
-/// The time in which a customer who was turned away bounces off the bar.
-const BOUNCE_MS: f64 = 300.0;
+/// The time for one leg of a journey: a request to its master, its copy, or its answer.
+const LEG_MS: f64 = 600.0;
 /// How long the latest requests repeat while the clock waits. Longer motion would need a control
 /// that stops it (WCAG 2.2.2).
 pub const LOOP_MS: f64 = 4_800.0;
@@ -33,33 +32,62 @@ pub struct Sprite {
 pub enum SpriteKind {
     /// A lost message fades out half way.
     Message { is_lost: bool },
-    /// `side`, from -1 to 1, places the customer within the `spread` of its lane.
-    Customer { outcome: Outcome, hue: Option<u16>, radius: f64, side: f64, spread: f64 },
+    /// A request with its answer, or a copy. Both keep `spread` from the middle of their lane.
+    Customer { cargo: Cargo, outcome: Outcome, hue: Option<u16>, radius: f64, spread: f64 },
+}
+
+/// What a sprite is at one instant.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Mark {
+    Message,
+    /// A request or a copy.
+    Tile {
+        hue: Option<u16>,
+        radius: f64,
+    },
+    Answer {
+        outcome: Outcome,
+        radius: f64,
+    },
 }
 
 impl Sprite {
-    /// The sprite's position and opacity; `None` before it starts and after it has ended.
-    pub fn at(&self, now_ms: f64) -> Option<(Point, f64)> {
-        let age = now_ms - self.start_ms;
-        (age >= 0.0 && !self.is_over(now_ms)).then(|| match self.kind {
-            SpriteKind::Message { is_lost: false } => (self.route.at(age / MESSAGE_MS), 1.0),
-            SpriteKind::Message { is_lost: true } => {
-                (self.route.at(age / MESSAGE_MS / 2.0), 1.0 - age / MESSAGE_MS)
+    /// The sprite's mark, position and opacity; `None` while it is not on its way.
+    ///
+    /// A journey is staged in its causal order. The request goes down first. Then the copy and the
+    /// answer set out together, unless the answer waits for the copy.
+    pub fn at(&self, now_ms: f64) -> Option<(Mark, Point, f64)> {
+        let age =
+            Some(now_ms - self.start_ms).filter(|&age| age >= 0.0 && !self.is_over(now_ms))?;
+        let (cargo, outcome, hue, radius, spread) = match self.kind {
+            SpriteKind::Message { is_lost } => {
+                let part = age / MESSAGE_MS;
+                let (part, opacity) = if is_lost { (part / 2.0, 1.0 - part) } else { (part, 1.0) };
+                return Some((Mark::Message, self.route.at(part), opacity));
             }
-            SpriteKind::Customer { radius, side, spread, .. } => {
-                let (part, bounce) = (age / CUSTOMER_MS, (age - CUSTOMER_MS).max(0.0) / BOUNCE_MS);
-                let x = side * spread + (side + side.signum()) * 5.0 * radius * bounce;
-                let y = radius * (1.0 - 2.0 * part.min(1.0) - 4.0 * bounce * (2.0 - bounce));
-                (self.route.at(part).plus(x, y), (part * 10.0).min(1.0 - bounce))
+            SpriteKind::Customer { cargo, outcome, hue, radius, spread } => {
+                (cargo, outcome, hue, radius, spread)
             }
-        })
+        };
+
+        let (leg, part) = ((age / LEG_MS) as u8, (age / LEG_MS).fract());
+        match (cargo, leg) {
+            (Cargo::Copies, 0) | (Cargo::AwaitedRequests, 1) => None,
+            (Cargo::Copies, _) | (_, 0) => {
+                Some((Mark::Tile { hue, radius }, self.route.at(part).plus(-spread, 0.0), 1.0))
+            }
+            _ => {
+                let place = self.route.at(1.0 - part).plus(spread, 0.0);
+                Some((Mark::Answer { outcome, radius }, place, 1.0))
+            }
+        }
     }
 
     pub fn is_over(&self, now_ms: f64) -> bool {
         let life_ms = match self.kind {
             SpriteKind::Message { .. } => MESSAGE_MS,
-            SpriteKind::Customer { outcome: Outcome::TurnedAway, .. } => CUSTOMER_MS + BOUNCE_MS,
-            SpriteKind::Customer { .. } => CUSTOMER_MS,
+            SpriteKind::Customer { cargo: Cargo::AwaitedRequests, .. } => 3.0 * LEG_MS,
+            SpriteKind::Customer { .. } => 2.0 * LEG_MS,
         };
         now_ms >= self.start_ms + life_ms
     }
@@ -104,18 +132,18 @@ pub fn customers(lane: &Lane, window: SimDuration, now_ms: f64, lead_ms: f64) ->
             outcome: visit.outcome,
             hue: lane.hue,
             radius: lane.radius,
-            side: (visit.age.micros() % 21) as f64 / 10.0 - 1.0,
+            cargo: lane.cargo,
             spread: lane.spread(),
         },
     };
-    let rounds = -1..=(LOOP_MS / period_ms).ceil() as i32;
+    let rounds = -((3.0 * LEG_MS / period_ms).ceil() as i32)..=(LOOP_MS / period_ms).ceil() as i32;
     rounds.flat_map(|round| lane.visits.iter().map(move |visit| sprite(visit, round))).collect()
 }
 
 /// Drops the customers who would overlap the one before them in `lane`. A refusal is never dropped
 /// in favour of a sale.
 pub fn thin_out(customers: &mut Vec<Sprite>, lane: &Lane) {
-    let gap_ms = CUSTOMER_MS / lane.room() as f64;
+    let gap_ms = LEG_MS / lane.room() as f64;
     let is_sold = |sprite: &Sprite| {
         matches!(sprite.kind, SpriteKind::Customer { outcome: Outcome::Sold, .. })
     };
@@ -137,20 +165,25 @@ mod tests {
     fn a_lost_message_fades_out_half_way() {
         let [lost, delivered] =
             [true, false].map(|is_lost| sprite(SpriteKind::Message { is_lost }));
-        let (place, opacity) = lost.at(MESSAGE_MS - 1.0).unwrap();
+        let (_, place, opacity) = lost.at(MESSAGE_MS - 1.0).unwrap();
         assert!(place.y < 50.0 && opacity < 0.1);
         assert!(lost.at(MESSAGE_MS).is_none() && lost.is_over(MESSAGE_MS));
-        assert!(delivered.at(MESSAGE_MS - 1.0).unwrap().0.y > 95.0);
+        assert!(delivered.at(MESSAGE_MS - 1.0).unwrap().1.y > 95.0);
     }
 
     #[test]
-    fn only_a_refused_customer_bounces_off_the_bar() {
-        let [sold, refused] = [Outcome::Sold, Outcome::TurnedAway].map(|outcome| {
-            let kind =
-                SpriteKind::Customer { outcome, hue: None, radius: 5.0, side: 1.0, spread: 0.0 };
-            sprite(kind).at(CUSTOMER_MS + BOUNCE_MS / 2.0)
-        });
-        let (place, _) = refused.unwrap();
-        assert!(sold.is_none() && place.x > 10.0 && place.y < 90.0);
+    fn an_answer_comes_back_with_the_copy_or_after_it() {
+        let legs = |cargo| {
+            let outcome = Outcome::Sold;
+            let kind = SpriteKind::Customer { cargo, outcome, hue: None, radius: 5.0, spread: 0.0 };
+            [0.5, 1.5, 2.5].map(|leg| match sprite(kind).at(leg * LEG_MS) {
+                Some((Mark::Answer { .. }, ..)) => "answer",
+                Some(_) => "tile",
+                None => "",
+            })
+        };
+        assert_eq!(legs(Cargo::Copies), ["", "tile", ""]);
+        assert_eq!(legs(Cargo::Requests), ["tile", "answer", ""]);
+        assert_eq!(legs(Cargo::AwaitedRequests), ["tile", "", "answer"]);
     }
 }

@@ -14,7 +14,7 @@ use crate::browser::locale::{plain, t};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Activity, Aliases, Playback, open_incident};
 use crate::lab::{RequestKind, ViewState};
-use crate::widgets::console::step::own_step;
+use crate::widgets::console::step::step_caption;
 use crate::widgets::prose::mention;
 use crate::widgets::stage::duration;
 use crate::widgets::timeline::abbreviate;
@@ -179,7 +179,7 @@ fn sentence(shown: &ViewState) -> Option<Message> {
         return Some(message!("{since} since the call. Each command takes one second.", since));
     }
     let moment = shown.scene.moment.as_ref()?;
-    Some(moment.step.as_deref().map_or_else(|| moment.caption.clone(), own_step))
+    Some(moment.step.as_deref().map_or_else(|| moment.caption.clone(), step_caption))
 }
 
 /// Says how playback has treated the time before the shown moment, since every moment stays on the

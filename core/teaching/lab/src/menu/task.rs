@@ -25,6 +25,45 @@ pub fn of_node(shown: &ViewState, port: u16, selection: Option<&Selection>) -> V
     items
 }
 
+/// The cables that the task lets the learner cut, each by its ends in ascending order.
+pub fn cables(shown: &ViewState) -> Vec<((u16, u16), Move)> {
+    let mut cables: Vec<((u16, u16), Move)> = Vec::new();
+    for (play, offer) in plays(shown) {
+        let (Some(node), Object::Peer(peer)) = (play.node, &play.object) else { continue };
+
+        let ends = (node.min(*peer).number(), node.max(*peer).number());
+        if cables.iter().all(|(known, _)| *known != ends) {
+            cables.push((ends, offer.what.clone()));
+        }
+    }
+    cables
+}
+
+/// What a click on the card of a node does.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Click {
+    /// It plays the node's only move.
+    Play(Move),
+    /// It shows the node's cables, and a button for its other moves.
+    Select,
+    /// It opens the node's menu.
+    Menu,
+}
+
+/// The effect of a click on the node at `port`. A menu opens only for a real choice.
+pub fn click(shown: &ViewState, port: u16, selection: Option<&Selection>) -> Click {
+    match &of_node(shown, port, selection)[..] {
+        items if items.iter().any(cuts_cable) => Click::Select,
+        [Item { effect: Effect::Play(what), .. }] => Click::Play(what.clone()),
+        _ => Click::Menu,
+    }
+}
+
+/// Whether a click on a cable does the same as `item`.
+pub fn cuts_cable(item: &Item) -> bool {
+    matches!(item.effect, Effect::Play(Move::Gesture(Play { object: Object::Peer(_), .. })))
+}
+
 fn plays_at(shown: &ViewState, port: u16) -> impl Iterator<Item = (&Play, &Offer)> {
     plays(shown).filter(move |(_, offer)| offer.node.is_some_and(|node| node.number() == port))
 }
@@ -91,7 +130,11 @@ pub fn drop_item(shown: &ViewState, selection: &Selection, target: u16) -> Optio
     let play = selection.move_to(target)?;
     let slots = &shown.level.as_ref()?.key_slots;
     let keys = slots.iter().filter(|&&slot| selection.contains(slot)).count();
-    let text = match slots.is_empty() {
+
+    // The dots of only some keys would count too few.
+    let masters = shown.stage.nodes.iter().filter(|node| !node.slots.is_empty());
+    let is_complete = masters.map(|node| node.keys).sum::<u64>() <= slots.len() as u64;
+    let text = match slots.is_empty() || !is_complete {
         true => plural!(count, "Drop here: {count} slot", "Drop here: {count} slots"),
         false => plural!(keys, "Drop here: {count} key", "Drop here: {count} keys"),
     };

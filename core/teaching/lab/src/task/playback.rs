@@ -7,7 +7,7 @@ use hashslot_lesson::STEP_GAP;
 use hashslot_lesson::task::{Action, ActionKind};
 use hashslot_node::Fact;
 use hashslot_sim::event::EventKind;
-use hashslot_sim::step::Step;
+use hashslot_sim::step::{ShopStep, Step};
 use hashslot_view::Milestone;
 
 use super::caption;
@@ -91,12 +91,14 @@ impl Workspace {
         let is_challenge =
             self.player.lesson().challenge().is_some_and(|found| found.0 == last.block);
         let is_over = last.score.is_some();
-        let has_customers =
-            session.world().shop().is_some_and(|(_, shop)| is_over || shop.is_open());
+        let opens_shop = |step: &Step| matches!(step, Step::Shop(ShopStep::Open { .. }));
+        let is_experiment = self.player.experiment().is_some();
+        let has_customers = is_experiment && first.steps.iter().any(|done| opens_shop(&done.step))
+            || session.world().shop().is_some_and(|(_, shop)| is_over || shop.is_open());
         let has_countdown = (self.milestones[session.current()].all().iter())
             .any(|(at, moment)| *moment == Milestone::Pfail && events.contains(at));
         let adds_node = first.steps.iter().any(|done| matches!(done.step, Step::AddNode(_)));
-        if has_countdown || has_customers && (is_challenge || !adds_node) {
+        if has_countdown || has_customers && (is_challenge || is_experiment || !adds_node) {
             let is_day = last.kind == ActionKind::Day || actions.len() > 1;
             let frames = if is_day { DAY_FRAMES_MAX } else { MOVE_FRAMES_MAX };
             let stride = Some(part(length, frames).max(STRIDE_MIN));
@@ -126,12 +128,14 @@ impl Workspace {
             let is_then = |action: &&Action| (action.span.0..=action.span.1).contains(&at);
             actions.iter().find(is_then).is_some_and(shows_commands)
         };
+        // An experiment without customers has time for each ping that brings a new name.
+        let has_gossip = self.player.experiment().is_some() && session.world().shop().is_none();
         let beat = |position: usize| {
             let event = trace.get(position)?;
             let is_beat = match &event.kind {
                 EventKind::Step(step) => caption::of_fault(step).is_some(),
                 EventKind::Client(_) => moments.is_story(position) && is_typed(event.at),
-                EventKind::Fact(fact) if matches!(**fact, Fact::VoteReceived { .. }) => true,
+                EventKind::Fact(fact) if is_vote(fact) || has_gossip && is_gossip(fact) => true,
                 EventKind::Fact(_) | EventKind::Hazard(_) => {
                     moments.all().iter().any(|&(at, moment)| at == position && is_shown(moment))
                 }
@@ -157,6 +161,14 @@ impl Workspace {
             (_, None) => self.show_present(),
         }
     }
+}
+
+fn is_vote(fact: &Fact) -> bool {
+    matches!(fact, Fact::VoteGranted { .. } | Fact::VoteReceived { .. })
+}
+
+fn is_gossip(fact: &Fact) -> bool {
+    matches!(fact, Fact::PeerLearned { from: Some(_), .. })
 }
 
 fn is_shown(moment: Milestone) -> bool {

@@ -8,7 +8,7 @@ use hashslot_lesson::task::{Action, ChallengeState, Offer};
 use hashslot_message::{Message, binary_fields};
 use hashslot_sim::World;
 use hashslot_sim::step::Step;
-use hashslot_view::scene::{KeyFocus, MessageKind, Party, Scene, scene};
+use hashslot_view::scene::{Change, Entry, KeyFocus, MessageKind, Party, Scene, scene};
 use hashslot_view::{hashing, shortened, stage};
 use serde::{Deserialize, Serialize};
 
@@ -190,7 +190,7 @@ impl Workspace {
         let mut offers = if is_open { self.player.offers() } else { Vec::new() };
         offers.retain(|offer| offer.node.is_none() || shown.is_caught_up);
 
-        // Dots sort the cards by their slots, which would move them during a challenge's day.
+        // The customers of a challenge write more keys than there is room for dots.
         let mut tour = lesson.tasks().filter(|task| task.challenge.is_none());
         let has_dots = challenge.is_none()
             && tour.any(|task| task.tool(Gesture::MoveSlots).is_some() || has_field(task));
@@ -246,8 +246,15 @@ impl Workspace {
             let last = scene.messages.iter().rposition(|sent| sent.kind == MessageKind::Redirect);
             scene.messages.drain(..last.map_or(0, |redirect| redirect + 1));
         }
-        scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
-        // In an experiment, the cards say who suspects whom.
+        // Only an experiment follows the pings that bring a new name.
+        let is_news = |(_, change): &(u16, Change)| {
+            matches!(change, Change::Entry { state: Entry::Added, .. })
+        };
+        let has_news = scene.moment.as_ref().is_some_and(|it| it.changes.iter().any(is_news));
+        if !has_news || shown.is_caught_up || self.player.experiment().is_none() {
+            scene.messages.retain(|sent| sent.kind != MessageKind::Bus);
+        }
+        // In an experiment, the bubbles say who suspects whom.
         if self.player.experiment().is_some() {
             scene.messages.retain(|sent| sent.kind != MessageKind::Report);
         }

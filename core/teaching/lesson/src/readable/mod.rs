@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 pub use folds::{Expected, Fold, FoldKind, Part, outline};
 pub use spans::{Field, Span, spans};
-pub use steps::{syntax_of, wait_sentence, workload_sentence};
+pub use steps::{fault_sentence, syntax_of, wait_sentence, workload_sentence};
 
 /// The kind of output that a line of a script prints.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

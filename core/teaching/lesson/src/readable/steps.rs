@@ -3,7 +3,7 @@
 use hashslot_base::SimDuration;
 use hashslot_message::{Message, message};
 use hashslot_sim::condition::{Condition, Opinion};
-use hashslot_sim::step::{Step, Verb};
+use hashslot_sim::step::{DiskState, Party, PathDirection, Step, Verb};
 use hashslot_view::typing::command_usage;
 
 use crate::format::{Gesture, Tool};
@@ -36,6 +36,27 @@ pub fn workload_sentence(step: &Step) -> Option<Message> {
         Step::WorkloadOff => Some(message!("No more customers arrive.")),
         _ => None,
     }
+}
+
+/// The caption for a step with which the learner causes or ends a fault; `None` for any other step.
+pub fn fault_sentence(step: &Step) -> Option<Message> {
+    Some(match *step {
+        Step::Kill(node) | Step::Terminate(node) => message!("You stop {node}.", node),
+        Step::Crash(node) => message!("You cut the power of {node}.", node),
+        Step::Restart { node, data: DiskState::Keep } => message!("You start {node} again.", node),
+        Step::Pause(node) => message!("You freeze {node}.", node),
+        Step::Resume(node) => message!("You let {node} go on.", node),
+        Step::Cut {
+            from: Party::Node(node),
+            to: Party::Node(peer),
+            way: PathDirection::BothWays,
+        } => {
+            message!("You cut the link between {node} and {peer}.", node, peer)
+        }
+        Step::Partition(_) => message!("You split the network."),
+        Step::Heal(None) => message!("You repair the network."),
+        _ => return None,
+    })
 }
 
 /// A clause that says that `condition` holds.

@@ -57,6 +57,9 @@ pub struct DayBar {
     pub sold: u64,
     /// Those who were turned away, or whose order was not confirmed.
     pub refused: u64,
+    /// Those among `refused` whose order was not confirmed.
+    #[serde(default)]
+    pub unconfirmed: u64,
     /// Those whose order was confirmed, and then lost.
     pub lost: u64,
 }
@@ -196,6 +199,7 @@ fn chart(end: &Evidence) -> Vec<DayBar> {
         DayBar {
             sold: tally.sold,
             refused: tally.turned_away + tally.unconfirmed,
+            unconfirmed: tally.unconfirmed,
             lost: tally.lost,
         }
     };

@@ -29,10 +29,12 @@ fn chart(title: String, bars: &[DayBar], top: u64) -> Html {
         }
     };
     let bar = |(index, bar): (usize, &DayBar)| {
+        let (confirmed, turned_away) = (bar.sold + bar.lost, bar.refused - bar.unconfirmed);
         [
             part("sold", index, 0, bar.sold),
             part("lost", index, bar.sold, bar.lost),
-            part("refused", index, bar.sold + bar.lost, bar.refused),
+            part("unconfirmed", index, confirmed, bar.unconfirmed),
+            part("refused", index, confirmed + bar.unconfirmed, turned_away),
         ]
     };
 
