@@ -45,8 +45,8 @@ export async function playExperiment(browser, origin, options, capture) {
   await page.click("#primary.return");
   await playOut(tick);
 
-  await page.click(`#stage .node[data-port='${EXPERIMENT.replica}']`);
-  await page.getByRole("menuitem", { name: EXPERIMENT.move }).click();
+  await page.click(`#stage .node[data-port='${EXPERIMENT.replica}'] .port`);
+  await page.click(`#stage [data-link='${EXPERIMENT.cable}'] .scissors`);
   await playOut(tick);
 
   // Redis appears once the design is broken, so only a second viewing shows both in motion.

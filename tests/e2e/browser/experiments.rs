@@ -7,7 +7,7 @@ use hashslot_tests::browser::{
 };
 
 use super::every_block::{press, watch};
-use super::level_player::node;
+use super::level_player::{node, scissors};
 
 const FIGURE: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A.\nminutes: 1\n\
     misconception: M\ncluster: { masters: 3, replicas: 1 }\n---\n\n# T\n\n```stage-figure\nA cut.\n\
@@ -36,16 +36,19 @@ async fn a_learner_breaks_the_design_and_then_sees_redis_on_a_laptop_and_a_phone
         assert!(!page.has(".side.redis, .side-tabs").await);
         press(&page, "#primary.return").await;
 
-        // The menu of a replica has Stop, and then its links to 7000, 7001 and 7002.
-        page.click(&node(7004)).await;
-        page.evaluate("document.querySelectorAll('[role=menuitem]')[2].click();").await;
+        // A click on a server shows all its cables, and a click on one of them cuts it.
+        assert!(!page.has(&scissors(7000, 7004)).await);
+        page.click(&format!("{} .port", node(7004))).await;
+        page.find(&scissors(7000, 7004)).await;
+        assert!(!page.has(".stage-menu").await);
+        page.click(&scissors(7001, 7004)).await;
         watch(&page).await;
         page.wait_for_text(".lab", "With the same steps, Redis lost 0.").await;
         if screen == Screen::PHONE {
             page.wait_for_text(".side-tabs", "Redis: 0 lost").await;
             page.click("#show-redis").await;
         }
-        page.wait_for_text("#redis-stage", "hears 7001").await;
+        page.wait_for_text("#redis-stage", "hear 7001").await;
         assert_eq!(is_visible(&page, "#stage").await, screen != Screen::PHONE);
         page.screenshot(&format!("experiment-{}", screen.width)).await;
         assert_eq!(page.audit("an experiment").await, [""; 0]);
@@ -73,8 +76,8 @@ async fn a_learner_takes_their_own_cut_to_real_redis() {
         assert!(!page.has("#replay-moves").await, "the second experiment has no moves yet");
 
         // This cuts 7005 from its master 7002, which is not the chapter's solution.
-        page.click(&node(7005)).await;
-        page.evaluate("document.querySelectorAll('[role=menuitem]')[3].click();").await;
+        page.click(&format!("{} .port", node(7005))).await;
+        page.click(&scissors(7002, 7005)).await;
         watch(&page).await;
         page.find("#replay-moves").await;
         assert!(page.has_focus("#primary.return").await);

@@ -46,6 +46,8 @@ pub enum Gesture {
     Enter(String),
     /// Chooses the item with this index in the menu of a node.
     Menu(u16, usize),
+    /// Cuts the cable from a node to a peer. The keyboard chooses this item of the node's menu.
+    Cable(u16, u16, usize),
     /// Like `Menu`, and then enters a number of slots.
     Reshard(u16, usize, u32),
     /// Drags the selected slots to a node.
@@ -54,6 +56,11 @@ pub enum Gesture {
 
 pub fn press(selector: &str) -> Gesture {
     Press(selector.to_owned())
+}
+
+/// The selector of the place at which a click cuts the cable between two nodes.
+pub fn scissors(one: u16, other: u16) -> String {
+    format!("#stage [data-link='{} {}'] .scissors", one.min(other), one.max(other))
 }
 
 /// The gestures that take the built-in level with this index to three stars.
@@ -121,6 +128,7 @@ pub fn gesture_of(what: &Move, task: &Task, twin: &lab::Player) -> Gesture {
             match play.object {
                 Object::Slots { target, .. } if task.challenge.is_none() => Slots(target.number()),
                 Object::Slots { count, .. } => Reshard(node.number(), item, count),
+                Object::Peer(peer) => Cable(node.number(), peer.number(), item),
                 _ => Menu(node.number(), item),
             }
         }
@@ -180,7 +188,18 @@ impl Player {
     async fn choose(&self, port: u16, item: usize) {
         self.press(&node(port)).await;
         self.page.settle().await;
-        // The middle of a card can be the button of a tour, which acts at once.
+
+        // A node with cables has a button for its other moves.
+        let button = format!("{} .tone-call", node(port));
+        if !self.has(".stage-menu").await
+            && self.has("#stage .scissors").await
+            && self.has(&button).await
+        {
+            self.press(&button).await;
+            self.page.settle().await;
+        }
+
+        // A node's only move needs no menu.
         if self.has(".stage-menu").await {
             self.pick(&format!("[role=menuitem]:nth-child({})", item + 1)).await;
         }
@@ -245,6 +264,13 @@ impl Player {
                 self.page.type_into("#terminal-line", &line(text)).await;
             }
             Menu(port, item) => self.choose(*port, *item).await,
+            Cable(port, _, item) if self.device == InputDevice::Keyboard => {
+                self.choose(*port, *item).await;
+            }
+            Cable(port, peer, _) => {
+                self.press(&format!("{} .port", node(*port))).await;
+                self.press(&scissors(*port, *peer)).await;
+            }
             Reshard(port, item, count) => {
                 self.choose(*port, *item).await;
                 self.pick("[role=menuitem]:last-child").await;

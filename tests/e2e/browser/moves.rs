@@ -7,7 +7,8 @@ const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes
     misconception: M\ncluster: { masters: 3, replicas: 1, node-timeout: 2s }\n---\n\n";
 /// A task, a goal, an incident and free play.
 const BODIES: [&str; 4] = [
-    "```level-task\nStop it.\ntools: stop\nwhen: 7004 is master\nsolution: stop 7001\n```\n",
+    "```level-task\nStop it.\ntools: stop, cut off\nwhen: 7004 is master\n\
+     solution: stop 7001\n```\n",
     "```goal\nStop it.\ntools: kill\nlimit: 1\nwhen: 7004 is master\nsolution: kill 7001\n\
      solution: run 10s\n```\n",
     "```incident\nIt is down.\nfault: kill 7000\nwhen: stopped nodes = 0\n\

@@ -169,14 +169,18 @@ fn a_workload_opens_the_shop() {
 fn a_level_shows_each_step_of_a_vote() {
     let texts = Run::level("layers: keys", "tools: stop").act(&["$ kill 7001"]);
     let steps = [
-        "2 of 3 masters say: failed",
+        "7001 has failed",
+        "most masters agree",
         "0 of 2 votes",
         "1 of 2 votes",
         "7004 needs 1 more vote to take over.",
         "2 of 2 votes",
     ];
     assert_in_order(&texts, &steps);
-    assert_in_order(&texts, &["silent for", "asks for votes in"]);
+    assert_in_order(
+        &texts,
+        &["7001 is silent", "7001 may be dead", "I will ask for votes", "I was elected"],
+    );
 }
 
 fn the_learners_map_stays_until_it_is_fetched_again() {
@@ -214,7 +218,7 @@ fn a_client_is_drawn_on_its_side_of_a_partition() {
     ];
     let run = Run::of("layers: clients", &lines);
     run.assert_says(&["ann", "cut off with 7001", "bob", "connected to 7004"]);
-    assert_eq!((run.count("\"split\""), run.count("corridor")), (2, 1));
+    assert_eq!((run.count("\"split\""), run.count("corridor")), (1, 1));
 }
 
 fn an_empty_machine_stays() {

@@ -3,11 +3,13 @@
 //! Text widths are estimated. Real fonts, the timeline and the page's buttons are checked by
 //! `textFaults` in the browser tests' `inspect.js`.
 
+mod chapters;
 mod contents;
 mod levels;
 mod observed;
 mod overlap;
 mod self_test;
+mod truth;
 
 use std::cell::Cell;
 
@@ -37,6 +39,7 @@ pub fn trials() -> Vec<Trial> {
     let own = trial("stage/each_kind_of_fault_is_found", self_test::each_kind_of_fault_is_found);
     [own]
         .into_iter()
+        .chain(chapters::trials())
         .chain(contents::trials())
         .chain(levels::trials())
         .chain(observed::trials())

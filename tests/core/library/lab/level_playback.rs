@@ -100,7 +100,7 @@ fn a_countdown_runs_evenly_and_each_vote_is_held() {
     assert!(longest.unwrap() <= SimDuration::from_millis(250), "{longest:?}");
     let is_vote = |frame: &&ViewState| caption(frame) == "The masters vote on 7004.";
     let held = all.iter().filter(is_vote).filter(|frame| level(frame).frame_ms >= Some(700));
-    assert_eq!(held.count(), 3, "the request, and two votes");
+    assert_eq!(held.count(), 5, "the request, and two votes as they leave and as they arrive");
 }
 
 #[test]

@@ -5,7 +5,9 @@ use hashslot_core::lab::sandbox::Sandbox;
 use hashslot_core::lab::{RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::Lesson;
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lab::menu::task::{self, Click};
 use hashslot_lab::menu::{Effect, Item, Menus, Target};
+use hashslot_lab::task::LevelRequest;
 use hashslot_lab::{MoveRequest, PlayedLine};
 use hashslot_lesson::format::Move;
 
@@ -91,7 +93,11 @@ fn a_click_on_stop_leaves_the_link_of_its_typed_step_in_every_activity() {
     for (index, open) in pages.into_iter().enumerate() {
         let (mut clicked, mut typed) = (open(), open());
         let (lines, shown) = clicked.click(Target::Node(7001), "Stop");
-        typed.lab.print(if index == 0 { "stop 7001" } else { "$ kill 7001" });
+        let line = "$ kill 7001".to_owned();
+        typed.lab.request(match index {
+            0 => RequestKind::Level(LevelRequest::Act(vec![line])),
+            _ => RequestKind::Do { line },
+        });
 
         let echo = if index == 0 { "$ stop 7001" } else { "$ kill 7001" };
         assert_eq!(Vec::from_iter(lines.iter().map(|line| &line.text)), [echo]);
@@ -102,6 +108,21 @@ fn a_click_on_stop_leaves_the_link_of_its_typed_step_in_every_activity() {
         typed.lab.shown(RequestKind::CatchUp);
         assert_eq!(clicked.link(), typed.link(), "{index}");
     }
+}
+
+#[test]
+fn a_menu_opens_only_for_a_real_choice() {
+    let shown = |tools: &str| Page::with(&TASK.replace("tools: stop", tools)).lab.show();
+    let click = |tools: &str| task::click(&shown(tools), 7004, None);
+
+    assert!(matches!(click("tools: stop"), Click::Play(what) if what.to_string() == "stop 7004"));
+    assert_eq!(click("tools: stop, cut off"), Click::Menu);
+    assert_eq!(click("tools: stop, cut between"), Click::Select);
+
+    let cables = task::cables(&shown("tools: stop, cut between"));
+    let own = cables.iter().filter(|((_, higher), _)| *higher == 7004);
+    let lines = Vec::from_iter(own.map(|(_, what)| what.to_string()));
+    assert_eq!(lines, [7000, 7001, 7002].map(|master| format!("cut between {master} 7004")));
 }
 
 #[test]

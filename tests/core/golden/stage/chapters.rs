@@ -1,0 +1,197 @@
+//! Plays the solution of every task of every chapter, frame by frame and under several seeds. The
+//! things of each frame must be true, and its text legible.
+
+use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lesson::{Lesson, RunnerRequest};
+use hashslot_core_tests::seeds;
+use hashslot_lab::MoveRequest;
+use hashslot_lab::menu::task;
+use hashslot_lab::task::LevelRequest;
+use hashslot_message::English;
+use hashslot_stage::geometry::Size;
+use hashslot_stage::{
+    EstimatedWidths, LayoutPlan, Markup, Picture, Snapshot, Sources, StageSetup, TaskOverlay,
+    visible_messages,
+};
+use hashslot_view::Stage;
+use hashslot_view::scene::Scene;
+use libtest_mimic::Trial;
+
+use super::overlap::Boxes;
+use super::truth::{Seen, Truth};
+use crate::lessons::{LessonFile, trials_of};
+
+/// The picture of an experiment at 1366 by 768, alone and beside Redis, and at 390 by 844.
+const SIZES: [Size; 3] = [
+    Size { width: 924.0, height: 560.0 },
+    Size { width: 454.0, height: 560.0 },
+    Size { width: 378.0, height: 400.0 },
+];
+
+pub fn trials() -> Vec<Trial> {
+    let mut files = LessonFile::all_in("en");
+    files.retain(|file| file.parse().has_experiments());
+    trials_of("stage/chapters", &files, &[("::is_true_and_legible", is_true_and_legible)])
+}
+
+fn is_true_and_legible(file: &LessonFile) {
+    let id = file.builtin().unwrap().id;
+    for seed in 1..=seeds::count_by_tier(3, 10) {
+        let source =
+            file.builtin().unwrap().source.replace("seed: 1 }", &format!("seed: {seed} }}"));
+        let mut walk = Walk::open(&source, seed == 1);
+        walk.to_the_challenge();
+
+        // The checks must have had something to check.
+        let Seen { uncopied, misplaced, lost, tokens, successions } = walk.truth.seen;
+        let least = match id {
+            "which-server-has-my-key" => misplaced,
+            "when-is-a-write-safe" | "is-it-really-dead" | "both-sides-keep-selling" => {
+                uncopied.min(lost).min(tokens).min(successions)
+            }
+            "which-replica-takes-over" => tokens.min(successions),
+            _ => continue,
+        };
+        assert!(least > 0, "seed {seed}: {:?}", walk.truth.seen);
+    }
+}
+
+struct Walk {
+    lab: Lab,
+    lesson: Lesson,
+    setup: StageSetup,
+    shown: ViewState,
+    truth: Truth,
+    /// Whether each frame is drawn too.
+    is_drawn: bool,
+}
+
+fn answer(lab: &mut Lab, ask: RequestKind) -> Option<ViewState> {
+    match lab.handle(Request { id: 1, ask }).pop()?.answer {
+        ResponseKind::Shown(shown)
+        | ResponseKind::Opened { shown, .. }
+        | ResponseKind::Played { shown, .. } => Some(*shown),
+        _ => None,
+    }
+}
+
+impl Walk {
+    fn open(source: &str, is_drawn: bool) -> Walk {
+        let (mut lab, lesson) = (Lab::new(), Lesson::parse("t.md", source).unwrap());
+        let open = RequestKind::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
+        let (shown, setup) = (answer(&mut lab, open).unwrap(), StageSetup::of(&lesson, false));
+        Walk { lab, lesson, setup, shown, truth: Truth::default(), is_drawn }
+    }
+
+    fn to_the_challenge(&mut self) {
+        loop {
+            self.truth.begin_again();
+            let next = match self.shown.lesson.ask {
+                _ if self.shown.lesson.pause == Pause::Away => RequestKind::BackToLesson,
+                RunnerRequest::Done => return,
+                RunnerRequest::Task { block, .. } => {
+                    let task = self.lesson.task(block).unwrap().clone();
+                    if task.challenge.is_some() {
+                        return;
+                    }
+                    self.play(RequestKind::Show);
+                    for written in task.moves {
+                        if !self.is_open(block) {
+                            break;
+                        }
+                        let (what, reserved_ports) = (written.what, Vec::new());
+                        let request = MoveRequest { what, reserved_ports, skips_playback: false };
+                        self.play(RequestKind::Move(request));
+                    }
+                    if !self.is_open(block) {
+                        continue;
+                    }
+                    // Under another seed, the solution may fall short.
+                    RequestKind::Level(LevelRequest::Skip)
+                }
+                RunnerRequest::Predict { .. } => RequestKind::Choose { option: 0 },
+                RunnerRequest::Quiz { .. } => RequestKind::ChooseAll { options: vec![0] },
+                _ => RequestKind::Continue,
+            };
+            self.truth.begin_again();
+            self.play(next);
+        }
+    }
+
+    fn is_open(&self, task: usize) -> bool {
+        matches!(self.shown.lesson.ask, RunnerRequest::Task { block, .. } if block == task)
+    }
+
+    /// Sends a request, and checks each frame of its playback.
+    fn play(&mut self, mut request: RequestKind) {
+        while let Some(shown) = answer(&mut self.lab, request) {
+            self.shown = shown;
+            self.truth.check(&self.shown, self.lab.player().unwrap().session());
+            if self.is_drawn && self.shown.level.is_some() {
+                self.assert_legible();
+            }
+
+            if self.shown.is_caught_up {
+                return;
+            }
+            request = RequestKind::Advance;
+        }
+        assert!(!self.is_drawn, "a request is refused under the chapter's own seed");
+    }
+
+    fn assert_legible(&self) {
+        let shown = &self.shown;
+        let redis = shown.experiment.as_ref().and_then(|it| it.redis.as_ref());
+        let sides = [(&shown.stage, &shown.scene)]
+            .into_iter()
+            .chain(redis.map(|it| (&it.stage, &it.scene)));
+
+        for (side, (stage, scene)) in sides.enumerate() {
+            for size in SIZES {
+                let markup = self.draw(stage, scene, size, side == 1);
+                let faults = Boxes::of(&markup).faults(size);
+                assert!(
+                    faults.is_empty(),
+                    "{size:?}, {} events:\n{}",
+                    shown.until,
+                    faults.join("\n")
+                );
+            }
+        }
+    }
+
+    /// Draws one side, as the page does.
+    fn draw(&self, stage: &Stage, scene: &Scene, size: Size, is_redis: bool) -> Markup {
+        let (shown, level) = (&self.shown, self.shown.level.as_ref().unwrap());
+        let framing = self.lesson.framing_at(level.block);
+        let layers = framing.and_then(|framing| framing.layers).unwrap_or(self.setup.layers);
+        let key_slots = &level.key_slots;
+        let snapshot =
+            Snapshot { stage, scene, first_port: 7000, cli_at: 7000, is_sandbox: false, key_slots };
+
+        let plan = LayoutPlan::of(&snapshot, &self.setup.founding, self.setup.needs, layers)
+            .limited_to(framing.map_or(&[], |framing| &framing.nodes));
+        let layout = match &shown.experiment {
+            Some(experiment) if is_redis => plan.for_side_beside(experiment.designs),
+            Some(_) => plan.for_side(),
+            None => plan,
+        }
+        .layout(size);
+
+        let cables: Vec<_> = task::cables(shown).into_iter().map(|(ends, _)| ends).collect();
+        let overlay = TaskOverlay {
+            hides_slots: self.lesson.task(level.block).is_some_and(|task| task.hides_slots),
+            shows_witnesses: true,
+            selected: cables.last().map(|&(port, _)| port).filter(|_| !is_redis),
+            cables,
+            ..TaskOverlay::default()
+        };
+        let staging = (&self.lesson.front.staging, layers);
+        let sources = Sources {
+            messages: &visible_messages(scene, layers),
+            level: Some(&overlay),
+            ..Sources::new(&snapshot, staging, &layout, &English, &EstimatedWidths)
+        };
+        Picture::of(&sources).draw(&sources).content
+    }
+}

@@ -1,0 +1,139 @@
+//! Holds the things of a picture to the run. Each check reads the world or the trace by itself.
+
+use std::collections::BTreeMap;
+
+use hashslot_core::base::slot_of_key;
+use hashslot_core::lab::ViewState;
+use hashslot_core::node::Fact;
+use hashslot_core::sim::Session;
+use hashslot_core::sim::event::EventKind;
+use hashslot_core::sim::step::Port;
+use hashslot_view::designs::Design;
+use hashslot_view::owner_in;
+use hashslot_view::scene::things::{NodeTiles, Succession, TileState};
+
+/// The most lost tiles of one node.
+const LOST_MAX: u64 = 128;
+
+/// The checks of one chapter, with the numbers of things that they have seen.
+#[derive(Default)]
+pub struct Truth {
+    /// The node that had each shard's crown in the last frame.
+    crowned: BTreeMap<u16, u16>,
+    pub seen: Seen,
+}
+
+#[derive(Debug, Default)]
+pub struct Seen {
+    pub uncopied: usize,
+    pub misplaced: usize,
+    pub lost: usize,
+    pub tokens: usize,
+    pub successions: usize,
+}
+
+fn has_key(session: &Session, port: u16, key: &str) -> bool {
+    let world = session.world();
+    let server = world.server(world.find(Port::new(port).unwrap()).unwrap()).unwrap();
+    server.node.keyspace().get_stored(key.as_bytes()).is_some()
+}
+
+impl Truth {
+    /// Forgets the last frame, since the next one is of another run.
+    pub fn begin_again(&mut self) {
+        self.crowned.clear();
+    }
+
+    pub fn check(&mut self, shown: &ViewState, session: &Session) {
+        for tiles in &shown.scene.things.tiles {
+            self.check_held(shown, session, tiles);
+            self.check_lost(shown, session, tiles);
+        }
+        self.check_tokens(shown, session);
+        self.check_crowns(shown);
+    }
+
+    fn check_held(&mut self, shown: &ViewState, session: &Session, tiles: &NodeTiles) {
+        let (port, shards) = (tiles.port, &shown.scene.shards);
+        let shard = shards.iter().find(|(node, _)| *node == port).unwrap().1;
+        let peers = || shards.iter().filter(|&&(node, its)| node != port && its == shard);
+
+        for tile in &tiles.held {
+            assert!(has_key(session, port, &tile.key), "{port} lacks {tile:?}");
+
+            // The shop writes each order once, so a peer that has its key has its copy.
+            let is_copied = peers().any(|&(peer, _)| has_key(session, peer, &tile.key));
+            match tile.state {
+                TileState::Uncopied | TileState::Unconfirmed => {
+                    let is_written_once = shown.level.is_some() && tile.key.starts_with("order:");
+                    assert!(!(is_copied && is_written_once), "{port}: {tile:?}");
+                    self.seen.uncopied += 1;
+                }
+                TileState::Misplaced(asked) => {
+                    assert_ne!(asked, port);
+                    self.seen.misplaced += 1;
+                }
+                TileState::Held => {}
+                TileState::Lost => panic!("{port} holds {tile:?}"),
+            }
+        }
+
+        let keys = shown.stage.nodes.iter().find(|node| node.port == port).unwrap().keys;
+        let counted = tiles.older + tiles.held.len() as u64;
+        assert!(counted == keys || counted < keys && !tiles.lost.is_empty(), "{port}: {counted}");
+    }
+
+    fn check_lost(&mut self, shown: &ViewState, session: &Session, tiles: &NodeTiles) {
+        let sales = session.world().requests().sales().at_node(Port::new(tiles.port).unwrap());
+        assert_eq!(tiles.lost.len() as u64, sales.lost.min(LOST_MAX), "{}", tiles.port);
+
+        for tile in &tiles.lost {
+            let owner = owner_in(&shown.stage.ring, slot_of_key(tile.key.as_bytes()));
+            assert!(owner.is_none_or(|owner| !has_key(session, owner, &tile.key)), "{tile:?}");
+        }
+        self.seen.lost += tiles.lost.len();
+    }
+
+    fn check_tokens(&mut self, shown: &ViewState, session: &Session) {
+        let (world, trace) = (session.world(), session.trace());
+        let actor = |port: u16| world.find(Port::new(port).unwrap()).unwrap();
+
+        for election in &shown.scene.things.elections {
+            let to = world.server(actor(election.candidate)).unwrap().node.id();
+            let vote = Fact::VoteGranted { to, epoch: election.epoch };
+            for token in &election.tokens {
+                let mut past = (0..shown.until).rev().filter_map(|position| trace.get(position));
+                let was_cast = past.any(|event| {
+                    event.id.owner == actor(token.voter)
+                        && matches!(&event.kind, EventKind::Fact(fact) if **fact == vote)
+                });
+                assert!(was_cast, "{token:?} of {election:?}");
+                self.seen.tokens += 1;
+            }
+        }
+    }
+
+    /// A crown that has moved has its reason, and an elected one all its votes.
+    fn check_crowns(&mut self, shown: &ViewState) {
+        let (things, shards) = (&shown.scene.things, &shown.scene.shards);
+        for crown in things.crowns.iter().filter(|crown| !crown.is_outdated) {
+            let shard = shards.iter().find(|(port, _)| *port == crown.port).unwrap().1;
+            if self.crowned.insert(shard, crown.port).is_none_or(|before| before == crown.port) {
+                continue;
+            }
+
+            match crown.succession {
+                Succession::Elected => {
+                    let election = things.election_of(crown.port).expect("the votes are shown");
+                    let arrived = election.tokens.iter().filter(|token| token.has_arrived).count();
+                    assert!(arrived as u64 >= election.needed, "{election:?}");
+                }
+                Succession::Unasked => assert!(!shown.scene.designs.is_redis()),
+                // Under this design, an old master takes the crown back by its claim alone.
+                Succession::Founded if shown.scene.designs.has(Design::LastClaimWins) => {}
+                other => panic!("the crown has gone to {} as {other:?}", crown.port),
+            }
+            self.seen.successions += 1;
+        }
+    }
+}
