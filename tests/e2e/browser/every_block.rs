@@ -64,8 +64,7 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         watch(&page).await;
 
         press(&page, "#begin").await;
-        page.click(&node(7000)).await;
-        press(&page, "[role=menuitem]").await;
+        press(&page, &node(7000)).await;
         press(&page, "#open-shop").await;
         page.find("#result[data-stars='3']").await;
         page.wait_for_text("#the-end", "Only a copy").await;

@@ -147,11 +147,11 @@ async fn back_and_forth(page: &Page) {
     page.wait_for_text("#says", "Nothing has happened yet.").await;
     assert_eq!(node(page, "7001").await["truth"], "running");
     page.press(">").await;
-    page.wait_for_text("#says", "$ kill 7001").await;
+    page.wait_for_text("#says", "You stop 7001.").await;
     page.press(".").await;
     page.wait_for_text("#says", "lose their connections to 7001.").await;
     page.press(",").await;
-    page.wait_for_text("#says", "$ kill 7001").await;
+    page.wait_for_text("#says", "You stop 7001.").await;
     page.press(" ").await;
     page.tick_until_text("#says", "lose their connections to 7001").await;
     page.click("#play").await;

@@ -44,12 +44,17 @@ async fn a_click_on_stop_sends_one_request_in_every_activity() {
         page.evaluate(RECORD_AND_STOP).await;
         page.settle().await;
 
-        // After its answer, the page stores the learner's progress as a link.
+        // After its answer, playback lets a goal's time pass, and the progress is stored as a link.
         let sent: Vec<Vec<u8>> =
             serde_json::from_value(page.evaluate("return sent;").await).unwrap();
         let asks = sent.iter().map(|bytes| postcard::from_bytes::<Request>(bytes).unwrap().ask);
-        let asks = Vec::from_iter(asks.filter(|ask| *ask != RequestKind::Link));
-        let [RequestKind::Move(request)] = &asks[..] else { panic!("{body}: {asks:?}") };
+        let asks = Vec::from_iter(asks);
+        let [RequestKind::Move(request), later @ ..] = &asks[..] else {
+            panic!("{body}: {asks:?}")
+        };
+        let is_playback =
+            |ask: &RequestKind| matches!(ask, RequestKind::Advance | RequestKind::Link);
+        assert!(later.iter().all(is_playback), "{body}: {later:?}");
         assert_eq!(request.what.to_string(), "stop 7001");
 
         page.assert_clean().await;

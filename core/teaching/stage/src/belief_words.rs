@@ -96,9 +96,14 @@ impl Words {
                 Words::new(Tone::Plain, message!("I follow {node}", node = Arg::Node(winner)))
                     .then(reason)
             }
-            Belief::LacksOwner { slots } => {
-                let range = format!("{}\u{2013}{}", slots.first, slots.last);
-                Words::new(Tone::Bad, message!("Who has slots {range}?", range))
+            Belief::LacksOwner { unheard: Some(owner) } => {
+                Words::new(Tone::Bad, message!("No ping from {node}", node = Arg::Node(owner)))
+                    .then(message!("so I lack its slots"))
+                    .or(message!("slots missing"))
+            }
+            Belief::LacksOwner { unheard: None } => {
+                Words::new(Tone::Bad, message!("My map has a gap"))
+                    .then(message!("so I refuse all keys"))
                     .or(message!("slots missing"))
             }
             Belief::Learned { peer, source } => {

@@ -40,7 +40,7 @@ fn is_true_and_legible(file: &LessonFile) {
         let source =
             file.builtin().unwrap().source.replace("seed: 1 }", &format!("seed: {seed} }}"));
         let mut walk = Walk::open(&source, seed == 1);
-        walk.to_the_challenge();
+        walk.reach_the_challenge();
 
         // The checks must have had something to check.
         let Seen { uncopied, misplaced, lost, tokens, successions } = walk.truth.seen;
@@ -83,7 +83,7 @@ impl Walk {
         Walk { lab, lesson, setup, shown, truth: Truth::default(), is_drawn }
     }
 
-    fn to_the_challenge(&mut self) {
+    fn reach_the_challenge(&mut self) {
         loop {
             self.truth.begin_again();
             let next = match self.shown.lesson.ask {

@@ -113,10 +113,14 @@ fn a_click_on_stop_leaves_the_link_of_its_typed_step_in_every_activity() {
 #[test]
 fn a_menu_opens_only_for_a_real_choice() {
     let shown = |tools: &str| Page::with(&TASK.replace("tools: stop", tools)).lab.show();
-    let click = |tools: &str| task::click(&shown(tools), 7004, None);
+    let click = |tools: &str| {
+        let mut page = Page::with(&TASK.replace("tools: stop", tools));
+        task::click(&page.lesson, &page.lab.show(), 7004, None)
+    };
 
     assert!(matches!(click("tools: stop"), Click::Play(what) if what.to_string() == "stop 7004"));
     assert_eq!(click("tools: stop, cut off"), Click::Menu);
+    assert_eq!(click("tools: stop\ncommand: CLUSTER REPLICATE (<id 7000>|<id 7002>)"), Click::Menu);
     assert_eq!(click("tools: stop, cut between"), Click::Select);
 
     let cables = task::cables(&shown("tools: stop, cut between"));

@@ -48,7 +48,7 @@ impl Offers {
         // The cards of a challenge give no move away. They only offer to ask, which all of them do,
         // and mark where the learner's own selection can go.
         let is_guided = (is_tour || has(Gesture::Ask)) && !can_place;
-        let click = |port: u16| task::click(shown, port, selection.as_ref());
+        let click = |port: u16| task::click(lesson, shown, port, selection.as_ref());
         let selected = selected.filter(|&port| click(port) == Click::Select);
 
         let button = |&port: &u16| {

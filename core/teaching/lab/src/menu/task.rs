@@ -1,11 +1,11 @@
 //! The offers of a task, as menu items. The player decides which they are.
 
 use hashslot_base::quote_arg;
-use hashslot_lesson::format::{Gesture, Move, Object, Play};
+use hashslot_lesson::format::{Gesture, Lesson, Move, Object, Play, Task};
 use hashslot_lesson::task::Offer;
 use hashslot_message::{Arg, message, plural};
 
-use super::{Effect, Form, Item, Nodes, Selection, Target, gestures, slot_count};
+use super::{Effect, Form, Item, Nodes, Selection, Target, current_task, gestures, slot_count};
 use crate::ViewState;
 
 /// The gestures that the task offers.
@@ -50,11 +50,18 @@ pub enum Click {
     Menu,
 }
 
-/// The effect of a click on the node at `port`. A menu opens only for a real choice.
-pub fn click(shown: &ViewState, port: u16, selection: Option<&Selection>) -> Click {
+/// The effect of a click on the node at `port`. A menu opens only for a real choice, which
+/// includes that between a move and a command that the task wants typed.
+pub fn click(
+    lesson: &Lesson,
+    shown: &ViewState,
+    port: u16,
+    selection: Option<&Selection>,
+) -> Click {
+    let needs_typing = current_task(lesson, shown).is_some_and(Task::needs_typing);
     match &of_node(shown, port, selection)[..] {
         items if items.iter().any(cuts_cable) => Click::Select,
-        [Item { effect: Effect::Play(what), .. }] => Click::Play(what.clone()),
+        [Item { effect: Effect::Play(what), .. }] if !needs_typing => Click::Play(what.clone()),
         _ => Click::Menu,
     }
 }

@@ -50,7 +50,9 @@ pub fn note(sources: &Sources, client: &ClientCard) -> Option<[Message; 2]> {
         _ if client.is_outside && client.unreachable_target.is_some() => {
             [message!("outside, not connected"), message!("outside")]
         }
-        (Some(target), _) => [message!("cannot reach {target}", target), message!("no link")],
+        (Some(target), _) => {
+            [message!("cannot reach {target}", target), message!("no {node}", node = target)]
+        }
         (None, Some(node)) if client.is_outside => {
             [message!("outside, connected to {node}", node), message!("outside")]
         }

@@ -60,7 +60,7 @@ fn legends(tiles: &NodeTiles) -> Vec<Row> {
 
     if let Some(rest) = tiles.remainder {
         let row = Row::tag(1, Tone::Own, message!("remainder {rest}", rest));
-        rows.push(row.or(message!("rest {rest}", rest)));
+        rows.push(row.or(message!("leaves {rest}", rest)));
     }
     if let count @ 1.. = tiles.uncopied {
         let long = message!("{count} without a copy", count);

@@ -53,8 +53,9 @@ pub enum Belief {
     Voted { candidate: u16 },
     /// The node has heard the claim of `winner`, and has become its replica.
     SteppedDown { winner: u16 },
-    /// The node knows no owner of `slots`, and therefore refuses all keys.
-    LacksOwner { slots: SlotRange },
+    /// The node knows no owner of some slots, and therefore refuses all keys. `unheard` is their
+    /// owner, if the node knows it only from gossip.
+    LacksOwner { unheard: Option<u16> },
     /// A ping or pong from `source` has told the node of `peer`.
     Learned { peer: u16, source: u16 },
 }
@@ -186,7 +187,12 @@ fn of_table(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Option<
 
     let mut arcs = context.stage.ring.iter().filter(|_| is_affected);
     let gap = arcs.find(|arc| table.owner_of(arc.slots.first).is_none())?;
-    Some(Belief::LacksOwner { slots: gap.slots })
+
+    let owner = context.stage.nodes.iter().find(|other| Some(other.port) == gap.owner);
+    let is_unheard = |owner: &&NodeOnStage| {
+        owner.opinions.iter().any(|view| view.by == node.port && view.heard_ago_ms().is_none())
+    };
+    Some(Belief::LacksOwner { unheard: owner.filter(is_unheard).map(|owner| owner.port) })
 }
 
 /// The most gaps of one node.
