@@ -148,8 +148,8 @@ async function sandbox(browser, origin) {
   await page.click("#balance");
   await page.locator("#work").getByText(/\d{3} of 4096/).waitFor();
   await page.click("#play");
-  // The last command appears with the first state after the pause.
-  await page.locator("#stage").getByText(/SETSLOT|GETKEYSINSLOT|OK/).first().waitFor();
+  // The last command or message appears with the first state after the pause.
+  await page.locator("#stage").getByText(/SETSLOT|GETKEYSINSLOT|OK|UPDATE/).first().waitFor();
   const picture = await page.screenshot();
   await page.close();
   return { "docs/images/sandbox.png": await compress(picture) };
