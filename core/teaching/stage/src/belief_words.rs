@@ -134,7 +134,9 @@ fn failure(node: Arg, designs: Designs) -> Words {
         .or(message!("{node} failed", node));
     match designs {
         _ if designs.has(Design::DecidesAlone) => words,
+        _ if designs.has(Design::OneWitness) => words.then(message!("one master says so")),
         _ if designs.has(Design::CountsTheLiving) => words.then(message!("all that answer agree")),
+        _ if designs.has(Design::AllWitnesses) => words.then(message!("all others agree")),
         _ => words.then(message!("most masters agree")),
     }
 }

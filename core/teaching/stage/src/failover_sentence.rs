@@ -56,6 +56,7 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
             && other.truth != ProcessStatus::Gone
     };
     let designs = scene.designs;
+    let quorum = |masters: usize| designs.fail_quorum(masters as u64) as usize;
     Some(match Detection::of(stage, scene, master)? {
         // Under a design, a master that is cut off may well serve its own side.
         _ if !designs.is_redis() && master.truth == ProcessStatus::Running => return None,
@@ -68,7 +69,9 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
         _ if designs.has(Design::DecidesAlone) => {
             message!("{node} does not answer. Its replica will not wait for long.", node)
         }
-        Detection::Flagged { is_failed: true, .. } if !designs.has_votes() => {
+        Detection::Flagged { is_failed: true, .. }
+            if !designs.has_votes() || designs.changes_fail_quorum() =>
+        {
             message!("{node} is marked as FAIL.", node)
         }
         Detection::Flagged { .. }
@@ -80,13 +83,17 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
             let time = duration(timeout);
             message!("{node} does not answer. The others give it {time}.", node, time)
         }
-        Detection::Flagged { agree, masters, is_failed: false } if agree <= masters / 2 => plural!(
-            agree,
-            "{count} master says that {node} has failed. {needed} must agree.",
-            "{count} masters say that {node} has failed. {needed} must agree.",
-            node,
-            needed = masters / 2 + 1
-        ),
+        Detection::Flagged { agree, masters, is_failed: false }
+            if agree < quorum(masters) || designs.changes_fail_quorum() =>
+        {
+            plural!(
+                agree,
+                "{count} master says that {node} has failed. {needed} must agree.",
+                "{count} masters say that {node} has failed. {needed} must agree.",
+                node,
+                needed = quorum(masters)
+            )
+        }
         // The suspicions may be a majority, and still never meet.
         Detection::Flagged { masters, is_failed: false, .. }
             if 2 * live_voters(stage, scene) <= masters =>

@@ -1,8 +1,9 @@
 //! Each design does its harm, and Redis under the same steps keeps a bound.
 
-use hashslot_core::node::Design;
+use hashslot_core::node::{Design, Designs};
 use hashslot_core::sim::Session;
 use hashslot_core::sim::session::{Twin, printed};
+use hashslot_sim::step::{Port, parse_designs};
 
 use super::Case;
 
@@ -119,4 +120,28 @@ fn a_dead_replica_stops_the_orders_that_wait_for_it() {
 #[test]
 fn without_a_backlog_a_short_break_costs_the_orders_of_a_long_resync() {
     check(Design::NoBacklog, lost, (50, 20), 1);
+}
+
+#[test]
+fn one_witness_with_a_bad_link_replaces_a_healthy_master() {
+    let replaced: Harm = |run, _| {
+        // The two masters miss each other, so either may be the first to be replaced.
+        let is_master = |port| run.world().node(Port::new(port).unwrap()).unwrap().is_master();
+        u64::from(is_master(7003) || is_master(7004))
+    };
+    check(Design::OneWitness, replaced, (1, 20), 0);
+}
+
+#[test]
+fn two_dead_masters_are_never_replaced_if_all_others_must_agree() {
+    check(Design::AllWitnesses, turned_away, (450, 20), 300);
+}
+
+#[test]
+fn two_designs_of_one_rule_exclude_each_other() {
+    let error = parse_designs("one-witness all-witnesses").unwrap_err();
+    assert_eq!(error.message, "`all-witnesses` and `one-witness` replace the same rule");
+
+    let switched = Designs::from_iter([Design::OneWitness]).toggled(Design::AllWitnesses);
+    assert_eq!(switched, Designs::from_iter([Design::AllWitnesses]));
 }

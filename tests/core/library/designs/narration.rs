@@ -35,13 +35,18 @@ fn lacks(design: Design) -> (&'static [&'static str], &'static [Kind]) {
         // It only adds a wait.
         Design::WaitsForReplica => (&[], &[]),
         Design::NoBacklog => (&["backlog", "that it missed"], &[]),
+        // Elections still need a majority, so only the words for a failure are ruled out.
+        Design::OneWitness | Design::AllWitnesses => {
+            (&["ost masters agree", "ost masters say", "masters a majority"], &[])
+        }
         other => panic!("{other:?} needs its words"),
     }
 }
 
 /// Steps through `steps`, and collects every caption, picture, event, reply and answer of Why.
 fn texts_of(first: &str, case: &Case) -> (Vec<String>, Session) {
-    let cluster = format!("masters: 3, replicas: {}, node-timeout: 5s, seed: 1", case.replicas);
+    let Case { masters, replicas, .. } = case;
+    let cluster = format!("masters: {masters}, replicas: {replicas}, node-timeout: 5s, seed: 1");
     let lines = [&[first], &case.steps[..]].concat();
     let mut viewer = Viewer::of_run(&cluster, "opinions, messages, clients, keys", &lines);
 
@@ -89,22 +94,30 @@ fn traces(first: &str, case: &Case) -> Vec<String> {
     mentions.chain(messages).collect()
 }
 
+/// The faults that bring out the mechanisms of `design`, and last its own case.
+fn cases_of(design: Design) -> Vec<Case> {
+    let own = Case::of(design);
+    let faults: &[&[&str]] = match design {
+        Design::DecidesAlone
+        | Design::NoVote
+        | Design::CountsTheLiving
+        | Design::OneWitness
+        | Design::AllWitnesses => &[
+            &["$ kill 7001", "$ run 15s"],
+            &["$ kill 7000", "$ kill 7001", "$ run 15s"],
+            &["$ kill 7004", "$ kill 7001", "$ run 15s"],
+        ],
+        _ => &[],
+    };
+    let others = faults.iter().map(|steps| Case { steps: steps.to_vec(), ..Case::of(design) });
+    others.chain([own]).collect()
+}
+
 #[test]
 fn no_design_speaks_of_a_mechanism_that_it_lacks() {
     let mut found = Vec::new();
     for (name, design) in Design::ALL {
-        let own = Case::of(design);
-        let faults: &[&[&str]] = match design {
-            Design::DecidesAlone | Design::NoVote | Design::CountsTheLiving => &[
-                &["$ kill 7001", "$ run 15s"],
-                &["$ kill 7000", "$ kill 7001", "$ run 15s"],
-                &["$ kill 7004", "$ kill 7001", "$ run 15s"],
-            ],
-            _ => &[],
-        };
-        let others = faults.iter().map(|steps| Case { steps: steps.to_vec(), ..Case::of(design) });
-
-        for case in others.chain([own]) {
+        for case in cases_of(design) {
             let traces = traces(&format!("$ design {name}"), &case);
             found.extend(traces.into_iter().map(|text| format!("{name}: {text}")));
         }
@@ -116,7 +129,8 @@ fn no_design_speaks_of_a_mechanism_that_it_lacks() {
 #[test]
 fn redis_does_speak_of_these_mechanisms() {
     for (name, design) in Design::ALL.into_iter().filter(|(_, it)| !lacks(*it).0.is_empty()) {
-        assert!(!traces("$ design redis", &Case::of(design)).is_empty(), "{name}");
+        let speaks = |case: &Case| !traces("$ design redis", case).is_empty();
+        assert!(cases_of(design).iter().rev().any(speaks), "{name}");
     }
 }
 

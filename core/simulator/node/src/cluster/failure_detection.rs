@@ -49,6 +49,8 @@ impl Cluster {
         server.out().note(Fact::PfailSet { peer: peer.id, silent_ms, ping_sent_ms });
         self.todo.update_state = true;
         let checks_quorum = match server.profile().failover.quorum_check_at_pfail {
+            // No report of another master has to arrive, so nothing else would check the quorum.
+            _ if server.follows(Design::OneWitness) => self.can_report_failures(MYSELF, server),
             QuorumCheck::Never => false,
             QuorumCheck::InSingleShard => self.is_master() && self.state.size == 1,
             QuorumCheck::AtVoters => self.can_report_failures(MYSELF, server),
@@ -67,7 +69,8 @@ impl Cluster {
         let next_second_ms = (server.now().seconds() + 1) * 1_000;
         let at_ms = if rules.report_times_are_rounded { next_second_ms } else { server.now_ms() };
         if self.peers.reports.add(index, by, at_ms) {
-            let (have, needed) = (self.count_failure_votes(index, server), self.majority());
+            let (have, needed) =
+                (self.count_failure_votes(index, server), self.fail_quorum(server));
             let (peer, by) = (self.peers[index].id, self.peers[by].id);
             server.out().note(Fact::ReportAdded { peer, by, have, needed });
         }
@@ -122,7 +125,7 @@ impl Cluster {
             return;
         }
         let id = peer.id;
-        let (have, needed) = (self.count_failure_votes(index, server), self.majority());
+        let (have, needed) = (self.count_failure_votes(index, server), self.fail_quorum(server));
         if have < needed {
             return self.note_missed_quorum(index, have, needed, server);
         }

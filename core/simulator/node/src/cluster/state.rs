@@ -49,6 +49,11 @@ impl Cluster {
         self.state.electorate / 2 + 1
     }
 
+    /// The number of masters that must suspect a node for FAIL. In Redis, that is a majority.
+    pub(super) fn fail_quorum(&self, server: &Server) -> u64 {
+        server.profile().designs.fail_quorum(self.state.electorate)
+    }
+
     /// Has the next cron run evaluate the state by the new rules.
     pub(crate) fn on_new_designs(&mut self) {
         self.todo.update_state = true;

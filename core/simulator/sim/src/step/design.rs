@@ -32,7 +32,13 @@ fn scan_designs(scan: &mut Scan) -> Result<Designs, TextError> {
     while !scan.is_at_end() {
         let name = scan.text("a design")?;
         let unknown = || scan.error_at_last(format!("there is no design `{name}`"), choices(&name));
-        designs.push(Design::named(&name).ok_or_else(unknown)?);
+        let design = Design::named(&name).ok_or_else(unknown)?;
+        if let Some(rival) = design.rival().filter(|rival| designs.contains(rival)) {
+            let message = format!("`{name}` and `{}` replace the same rule", rival.name());
+            return Err(scan.error_at_last(message, "keep one of them"));
+        }
+
+        designs.push(design);
         scan.eat(",");
     }
     Ok(designs.into_iter().collect())

@@ -42,7 +42,7 @@ impl Workspace {
                 _ if !designs.has_votes() => {
                     message!("{node} has taken over. It asked nobody.", node)
                 }
-                _ if designs.has(Design::CountsTheLiving) => {
+                _ if designs.has(Design::CountsTheLiving) || designs.changes_fail_quorum() => {
                     message!("{node} has taken over.", node)
                 }
                 _ => message!("{node} has taken over. Most masters voted for it.", node),
@@ -104,8 +104,14 @@ fn of_milestone(moment: Milestone, node: &Actor, designs: Designs) -> Option<Mes
         Milestone::Won if !designs.has_votes() => {
             message!("{node} has taken over. It asked nobody.", node)
         }
+        Milestone::Fail if designs.has(Design::OneWitness) => {
+            message!("One master misses this server, and that is enough.")
+        }
         Milestone::Fail if designs.has(Design::CountsTheLiving) => {
             message!("The masters that {node} can hear agree that this server is gone.", node)
+        }
+        Milestone::Fail if designs.has(Design::AllWitnesses) => {
+            message!("All other masters agree that this server is gone.")
         }
         Milestone::Fail => message!("Most masters agree that this server is gone."),
         Milestone::Down => message!("{node} refuses all keys.", node),

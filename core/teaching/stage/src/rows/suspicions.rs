@@ -5,7 +5,7 @@
 
 use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Message, message, plural};
-use hashslot_node::Opinion;
+use hashslot_node::{Designs, Opinion};
 use hashslot_view::scene::{Change, NodeScene, Suspicion};
 use hashslot_view::{NodeOnStage, RoleOnStage};
 
@@ -53,7 +53,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
 
     if let Some(case) = case.filter(|case| case.flag == Opinion::Pfail || has_timer(case)) {
         rows.push(state(sources, scene, rank, case));
-        rows.extend(evidence(rank, case));
+        rows.extend(evidence(sources, rank, case));
     }
     rows
 }
@@ -85,7 +85,7 @@ pub fn changed(sources: &Sources, scene: &NodeScene, change: &Change) -> Vec<Row
                 (None, Some(one))
                     if one.timed_out.is_some() && (one.is_voter || now == Opinion::Fail) =>
                 {
-                    rows.extend(evidence(0, one));
+                    rows.extend(evidence(sources, 0, one));
                 }
                 (None, _) => {}
             }
@@ -94,7 +94,7 @@ pub fn changed(sources: &Sources, scene: &NodeScene, change: &Change) -> Vec<Row
         Change::Reports { peer } => {
             let Some(one) = find(peer) else { return Vec::new() };
             let mut rows = vec![state(sources, scene, 1, one)];
-            rows.extend(evidence(0, one));
+            rows.extend(evidence(sources, 0, one));
             if let Some(count) = rows.pop() {
                 rows.push(count.changed());
             }
@@ -129,7 +129,7 @@ fn timer(sources: &Sources, scene: &NodeScene, rank: u8, suspicion: &Suspicion) 
 }
 
 /// The rows that add up to the node's count, and last the count; none while nothing is counted.
-fn evidence(rank: u8, suspicion: &Suspicion) -> Vec<Row> {
+fn evidence(sources: &Sources, rank: u8, suspicion: &Suspicion) -> Vec<Row> {
     let mut rows = Vec::new();
     if let Some(age) = suspicion.timed_out {
         let row = match suspicion.is_voter {
@@ -151,16 +151,18 @@ fn evidence(rank: u8, suspicion: &Suspicion) -> Vec<Row> {
     }
 
     if !rows.is_empty() {
-        rows.push(count(rank, suspicion));
+        rows.push(count(sources.scene.designs, rank, suspicion));
     }
     rows
 }
 
-fn count(rank: u8, suspicion: &Suspicion) -> Row {
+fn count(designs: Designs, rank: u8, suspicion: &Suspicion) -> Row {
     let (have, masters) = (suspicion.count(), suspicion.masters);
     let name = plural!(masters, "{have} of {count} master", "{have} of {count} masters", have);
-    let (verdict, tone) = match (suspicion.has_majority(), suspicion.flag) {
-        (false, _) => (message!("needs {needed}", needed = masters / 2 + 1), Tone::Warn),
+    let needed = designs.fail_quorum(masters);
+    let (verdict, tone) = match (have >= needed, suspicion.flag) {
+        (false, _) => (message!("needs {needed}", needed), Tone::Warn),
+        (true, Opinion::Fail) if designs.changes_fail_quorum() => (message!("enough"), Tone::Bad),
         (true, Opinion::Fail) => (message!("a majority"), Tone::Bad),
         // Redis 7.0 compares the count only when a report arrives, and only after its own PFAIL.
         (true, Opinion::Pfail) => (message!("FAIL soon"), Tone::Warn),

@@ -121,7 +121,21 @@ pub const RULES: [Rule; Design::ALL.len()] = [
         statement: translatable!("A replica gets only what it has missed"),
         redis: translatable!("send only what is missing"),
         instead: translatable!("copy everything again"),
-        lesson: "when-is-a-write-safe",
+        lesson: "a-server-comes-back",
+    },
+    Rule {
+        design: Design::OneWitness,
+        statement: translatable!("One master alone cannot declare a failure"),
+        redis: translatable!("a majority decides"),
+        instead: translatable!("one master is enough"),
+        lesson: "is-it-really-dead",
+    },
+    Rule {
+        design: Design::AllWitnesses,
+        statement: translatable!("A failure does not need every master's word"),
+        redis: translatable!("a majority decides"),
+        instead: translatable!("all other masters must agree"),
+        lesson: "is-it-really-dead",
     },
 ];
 

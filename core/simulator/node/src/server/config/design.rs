@@ -41,11 +41,15 @@ pub enum Design {
     WaitsForReplica,
     /// A replica that reconnects always gets a full resync.
     NoBacklog,
+    /// The suspicion of one master is enough for FAIL. An election still needs a majority.
+    OneWitness,
+    /// FAIL needs the reports of all other masters with slots.
+    AllWitnesses,
 }
 
 impl Design {
     /// All designs, with the names that users type.
-    pub const ALL: [(&str, Design); 14] = [
+    pub const ALL: [(&str, Design); 16] = [
         ("decides-alone", Design::DecidesAlone),
         ("counts-the-living", Design::CountsTheLiving),
         ("no-vote", Design::NoVote),
@@ -60,6 +64,8 @@ impl Design {
         ("modulo", Design::Modulo),
         ("waits-for-replica", Design::WaitsForReplica),
         ("no-backlog", Design::NoBacklog),
+        ("one-witness", Design::OneWitness),
+        ("all-witnesses", Design::AllWitnesses),
     ];
 
     /// Looks up a design by its name, ignoring case.
@@ -71,6 +77,15 @@ impl Design {
     /// The name that users type.
     pub fn name(self) -> &'static str {
         Design::ALL[self as usize].0
+    }
+
+    /// The design that replaces the same rule in another way. The two cannot be combined.
+    pub const fn rival(self) -> Option<Design> {
+        match self {
+            Design::OneWitness => Some(Design::AllWitnesses),
+            Design::AllWitnesses => Some(Design::OneWitness),
+            _ => None,
+        }
     }
 }
 
@@ -101,10 +116,28 @@ impl Designs {
         !self.has(Design::DecidesAlone) && !self.has(Design::NoVote)
     }
 
-    /// This set with `design` added, or removed if it was there.
+    /// Whether FAIL needs another number of masters than a majority.
+    pub const fn changes_fail_quorum(self) -> bool {
+        self.has(Design::OneWitness) || self.has(Design::AllWitnesses)
+    }
+
+    /// The number of masters that must suspect a node for FAIL, if `masters` count.
+    pub const fn fail_quorum(self, masters: u64) -> u64 {
+        match masters {
+            _ if self.has(Design::OneWitness) => 1,
+            2.. if self.has(Design::AllWitnesses) => masters - 1,
+            _ => masters / 2 + 1,
+        }
+    }
+
+    /// This set with `design` added in place of its rival, or removed if it was there.
     #[must_use]
     pub const fn toggled(self, design: Design) -> Designs {
-        Designs(self.0 ^ (1 << design as u32))
+        let rival = match design.rival() {
+            Some(rival) => 1 << rival as u32,
+            None => 0,
+        };
+        Designs((self.0 & !rival) ^ (1 << design as u32))
     }
 
     /// The designs, in the order of [`Design::ALL`].
