@@ -3,7 +3,8 @@
 //! The [`Runner`] says what should happen next, and executes nothing. The [`Player`] carries that
 //! out on a simulated session. A [`task`], a [`goal`] and an [`incident`] each add the learner's
 //! own steps, which the [`reader`] reads and the [`judge`] evaluates. Front ends show a task and a
-//! goal alike, as an [`exercise`]. [`checks`] finds an author's mistakes, and [`readable`] says
+//! goal alike, as an [`exercise`]. `revisit` goes back to a finished experiment, for its moments
+//! and repairs. [`checks`] finds an author's mistakes, and [`readable`] says
 //! what each part of a reply is. `guide` turns shell lines into steps, for lessons, for the
 //! sandbox, and for the terminal of a [`workshop`].
 
@@ -26,6 +27,8 @@ mod player;
 pub mod readable;
 pub mod reader;
 mod refusal;
+#[doc(hidden)]
+pub mod revisit;
 #[doc(hidden)]
 pub mod run_steps;
 mod runner;

@@ -1,6 +1,6 @@
 //! The parts of a lesson that are translated. Steps, outputs and conditions are not.
 
-use hashslot_lesson::format::{Block, Inline, Lesson, Markdown, Node};
+use hashslot_lesson::format::{Block, Inline, Lesson, Markdown, Node, Repairs};
 
 use crate::paragraph::has_words;
 
@@ -73,7 +73,8 @@ fn markdown_of(block: &Block) -> Vec<&Markdown> {
             });
             let card = [&task.text].into_iter().chain(stars.map(|star| &star.text)).chain(choices);
             let labels = task.terminal.iter().flat_map(|terminal| terminal.labels.iter().flatten());
-            card.chain(labels).chain(notes).chain(&task.hints).collect()
+            let repairs = task.repairs.iter().flat_map(Repairs::texts);
+            card.chain(labels).chain(repairs).chain(notes).chain(&task.hints).collect()
         }
         Block::Incident(incident) => {
             let causes = incident.causes.iter();

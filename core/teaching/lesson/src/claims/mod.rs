@@ -78,7 +78,11 @@ impl Claims {
     /// Plays the solutions of `lesson`, and lists its claims.
     pub fn of(lesson: &Arc<Lesson>) -> Claims {
         let mut claims = Claims { tasks: Vec::new(), unplayed: unplayed::parts_of(lesson) };
-        let is_plain = |block| lesson.task(block).is_some_and(|task| task.challenge.is_none());
+        let is_plain = |block| {
+            lesson
+                .task(block)
+                .is_some_and(|task| task.challenge.is_none() && task.repairs.is_none())
+        };
         let mut blocks = (0..lesson.blocks.len()).filter(|&block| is_plain(block)).peekable();
         if blocks.peek().is_none() {
             return claims;

@@ -1,6 +1,6 @@
 //! The parts of a lesson that say something about a cluster, and that real nodes never play.
 
-use crate::format::{Block, Lesson, Node, Prose, Task, Way};
+use crate::format::{Block, Lesson, Look, NamedMoment, Node, Prose, Task, Way};
 
 const FIGURE_TAG: &str = "stage-figure";
 
@@ -32,6 +32,10 @@ pub enum PartKind {
     WrongWay,
     /// An `also:` or `shortcut:` way of a task.
     OtherWay,
+    /// A table of repairs.
+    Repairs,
+    /// The text of a moment, which describes an instant in the middle of a run on Redis.
+    Moment,
 }
 
 impl UnplayedPart {
@@ -42,7 +46,21 @@ impl UnplayedPart {
 
 /// Lists the parts that can be told without playing the lesson.
 pub(super) fn parts_of(lesson: &Lesson) -> Vec<UnplayedPart> {
-    let of_block = |block: &Block| match block {
+    let is_on_redis = |index: usize, moment: &NamedMoment| {
+        let task = lesson.experiment_above(index).and_then(|at| lesson.task(at));
+        let experiment = task.and_then(|task| task.experiment.as_ref());
+        moment.shows_redis || experiment.is_some_and(|it| it.designs.is_redis())
+    };
+
+    let of_block = |(index, block): (usize, &Block)| match block {
+        Block::Look(Look { moment: Some(moment), .. })
+            if block.revisits() && is_on_redis(index, moment) =>
+        {
+            vec![UnplayedPart::at(moment.line, PartKind::Moment)]
+        }
+        Block::Task(task) if task.repairs.is_some() => {
+            vec![UnplayedPart::at(task.line, PartKind::Repairs)]
+        }
         Block::Prose(prose) => figures_in(prose),
         Block::Goal(_) => vec![UnplayedPart::at(block.line(), PartKind::Goal)],
         Block::Task(task) if task.challenge.is_some() => {
@@ -51,7 +69,7 @@ pub(super) fn parts_of(lesson: &Lesson) -> Vec<UnplayedPart> {
         Block::Task(task) => ways_of(task),
         _ => Vec::new(),
     };
-    lesson.blocks.iter().flat_map(of_block).collect()
+    lesson.blocks.iter().enumerate().flat_map(of_block).collect()
 }
 
 fn ways_of(task: &Task) -> Vec<UnplayedPart> {

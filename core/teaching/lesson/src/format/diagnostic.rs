@@ -131,6 +131,10 @@ impl<'a> Diagnostics<'a> {
         Diagnostics { file, lines: lines_of(source), found: Vec::new() }
     }
 
+    pub fn has_errors(&self) -> bool {
+        !self.found.is_empty()
+    }
+
     pub fn lines(&self) -> &[&'a str] {
         &self.lines
     }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::diagnostic::{Diagnostic, diagnostic};
 use super::expected::{ExpectedLine, Ids, Order, Pattern, matches, trimmed};
-use super::{AssertionFlaw, Exchange, IncidentFlaw, Lesson};
+use super::{AssertionFlaw, Exchange, IncidentFlaw, Lesson, RevisitFlaw};
 use crate::transcript::{read_refusal, refusal_line};
 
 /// A discrepancy between a lesson and its run.
@@ -37,6 +37,8 @@ pub enum Finding {
     Assertion { line: usize, flaw: AssertionFlaw },
     /// The task on `line` failed validation.
     Task { line: usize, flaw: TaskFlaw },
+    /// The moment or the repair on `line` failed validation, after the moves of `way` had won.
+    Revisit { line: usize, way: String, flaw: RevisitFlaw },
 }
 
 /// The reason why a task failed validation.
@@ -292,6 +294,10 @@ impl Finding {
             }
             Finding::Assertion { line, flaw } => {
                 let (message, help) = flaw.message_and_help();
+                (*line, message, help)
+            }
+            Finding::Revisit { line, way, flaw } => {
+                let (message, help) = flaw.message_and_help(way);
                 (*line, message, help)
             }
             Finding::Task { line, flaw } => {

@@ -1,14 +1,14 @@
-//! The `look` block: opens and highlights UI elements, and frames the picture. It has no effect on
-//! the run.
+//! The `look` block: opens and highlights UI elements, frames the picture, and names a moment. It
+//! has no effect on the run.
 
 use hashslot_base::{TextError, nearest};
 use hashslot_sim::step::Port;
 use serde::{Deserialize, Serialize};
 
-use super::blocks::Fence;
+use super::blocks::{Fence, SourceLine};
 use super::diagnostic::Diagnostics;
 use super::names::Names;
-use super::{Block, Framing};
+use super::{Block, Framing, NamedMoment};
 
 /// A `look` block: UI elements to highlight, one per line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +20,9 @@ pub struct Look {
     /// The nodes, layers or sequence diagram for the following blocks; `None` keeps the last ones.
     #[serde(default)]
     pub framing: Option<Framing>,
+    /// The moment of the learner's run that the prose below is about.
+    #[serde(default)]
+    pub moment: Option<NamedMoment>,
 }
 
 /// A UI element that a `look` block highlights.
@@ -40,6 +43,8 @@ pub enum LookTarget {
     /// The panel that shows which node, machine and zone failures the cluster would survive.
     Survival,
 }
+
+const MOMENT_KEYS: [&str; 2] = ["at", "beside"];
 
 type Read = fn(&str) -> Option<LookTarget>;
 
@@ -78,7 +83,8 @@ pub(super) fn read(
     let mut sights = Vec::new();
     let mut framing: Option<Framing> = None;
     let is_written = |text: &str| !text.trim().is_empty();
-    for row in fence.rows().filter(|row| is_written(row.text)) {
+    let is_timing = |row: &SourceLine| timing(*row).is_some();
+    for row in fence.rows().filter(|row| is_written(row.text) && !is_timing(row)) {
         if let Some((key, value)) = row.text.split_once(':')
             && let key = key.trim().to_ascii_lowercase()
             && Framing::KEYS.contains(&key.as_str())
@@ -103,8 +109,38 @@ pub(super) fn read(
     if !fence.lines.iter().any(|text| is_written(text)) {
         diagnostics.add_line(fence.line, "this points at nothing", "for example: `beliefs 7001`");
     }
-    let line = fence.line;
-    Some(Block::Look(Look { line, sights, framing }))
+    let (line, moment) = (fence.line, read_moment(fence, diagnostics));
+    Some(Block::Look(Look { line, sights, framing, moment }))
+}
+
+/// The key and the value of `row`, if it is one of the lines of a moment.
+fn timing(row: SourceLine<'_>) -> Option<(&'static str, &str)> {
+    let (word, value) = row.text.split_once(':')?;
+    let key = MOMENT_KEYS.into_iter().find(|key| key.eq_ignore_ascii_case(word.trim()))?;
+    Some((key, value.trim()))
+}
+
+fn read_moment(fence: &Fence, diagnostics: &mut Diagnostics) -> Option<NamedMoment> {
+    let with_key = |wanted: &'static str| {
+        let rows = fence.rows().filter_map(|row| Some((row, timing(row)?)));
+        rows.filter(move |(_, (key, _))| *key == wanted).map(|(row, (_, value))| (row, value))
+    };
+
+    for (row, _) in with_key("at").skip(1) {
+        let help = "give each moment a `look` block and a paragraph of its own";
+        diagnostics.add_line(row.number, "this block has a moment already", help);
+    }
+    for (row, value) in with_key("beside") {
+        if !value.eq_ignore_ascii_case("redis") || with_key("at").next().is_none() {
+            let help = "write `beside: redis`, with a moment such as `at: end`";
+            diagnostics.add_line(row.number, "only Redis can stand beside a moment", help);
+        }
+    }
+
+    let (row, value) = with_key("at").next()?;
+    let moment = NamedMoment::parse(row, value);
+    let moment = moment.map_err(|it| diagnostics.add_line(row.number, it.message, it.help)).ok()?;
+    Some(NamedMoment { shows_redis: with_key("beside").next().is_some(), ..moment })
 }
 
 pub(crate) fn read_target(text: &str) -> Result<LookTarget, TextError> {
@@ -114,7 +150,7 @@ pub(crate) fn read_target(text: &str) -> Result<LookTarget, TextError> {
     let Some((_, example, read)) = TARGETS.iter().find(|(name, _, _)| *name == word) else {
         let names = || TARGETS.iter().map(|(name, _, _)| *name);
         let help = match nearest(word, names()) {
-            _ if Framing::KEYS.contains(&word) => {
+            _ if Framing::KEYS.contains(&word) || MOMENT_KEYS.contains(&word) => {
                 format!("write it with a colon: `{word}: {rest}`")
             }
             Some(near) => format!("did you mean `{near}`?"),

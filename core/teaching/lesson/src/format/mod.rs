@@ -28,11 +28,14 @@ mod incident;
 mod lab;
 pub(crate) mod look;
 mod markdown;
+mod moment;
 mod names;
 pub(crate) mod normalize;
+mod pointer;
 pub(crate) mod predict;
 mod preprocess;
 mod quiz;
+mod revisit_flaw;
 mod scheme;
 #[doc(hidden)]
 pub mod sequence;
@@ -75,15 +78,18 @@ pub use incident::{Incident, IncidentFlaw, Recurring, Requirement, RequirementKi
 pub use lab::{Exchange, Lab};
 pub use look::{Look, LookTarget};
 pub use markdown::{Inline, Markdown, Node};
+pub use moment::{Anchor, NamedMoment, Offset, Roles};
+pub use pointer::Pointer;
 pub use predict::{Choice, LessonStep, Predict};
 pub use quiz::{Marks, Quiz, QuizOption};
+pub use revisit_flaw::RevisitFlaw;
 pub use scheme::Scheme;
 pub use setup::setup_of;
 pub use staging::Staging;
 pub use task::{
-    Challenge, CommandForm, Comparison, Control, Decision, DecisionOption, Experiment, Gesture,
-    GestureTool, HiddenStep, Measure, Move, Object, Play, Recipient, Star, Task, TaskCondition,
-    TerminalTask, Way, WrittenMove,
+    Challenge, CommandForm, Comparison, Control, Decision, DecisionOption, Expectation, Experiment,
+    Gesture, GestureTool, HiddenStep, Measure, Move, Object, Play, Recipient, Repair, RepairFault,
+    Repairs, Star, Task, TaskCondition, TerminalTask, Way, WrittenMove,
 };
 pub(crate) use task::{EVERY_NODE, SlotRole, condition as task_condition};
 pub use update::{ErrorCodes, MergedLine, update, update_with};
@@ -127,6 +133,11 @@ impl Block {
     /// Whether the block is non-interactive: prose or `look`.
     pub fn is_text(&self) -> bool {
         matches!(self, Block::Prose(_) | Block::Look(_))
+    }
+
+    /// Whether the block can be open while the picture shows another run than the lesson's own.
+    pub(crate) fn needs_no_run(&self) -> bool {
+        self.is_text() || self.revisits() || matches!(self, Block::Quiz(_))
     }
 
     /// Whether the block has a shell line, or lets the learner type one.
@@ -245,6 +256,7 @@ fn read(diagnostics: &mut diagnostic::Diagnostics) -> (Option<FrontMatter>, Vec<
     let mut blocks = blocks::read(body, diagnostics, &mut names);
     incident::take_debrief(&mut blocks, diagnostics);
     task::check_blocks(&blocks, diagnostics);
+    moment::check_blocks(&blocks, diagnostics);
     front.iter().for_each(|front| setup::check_has_nodes(front, &blocks, diagnostics));
     (front, blocks)
 }

@@ -88,7 +88,8 @@ pub(super) fn live_lines(kind: &str, lines: &[&str]) -> Vec<String> {
         "look" => narrowed(line),
         "goal" => goal_line(indented(line)),
         "level-task" | "level-challenge" => {
-            goal_line(with_key(indented(line), &super::task::key_names(kind != "level-task")))
+            let line = with_key(indented(line), &super::task::REPAIR_KEYS);
+            goal_line(with_key(line, &super::task::key_names(kind != "level-task")))
         }
         "incident" => goal_line(with_key(indented(line), &super::incident::KEY_NAMES)),
         // Skip line 0, the question: a leading `（ ）` there is a blank to fill, not an option.

@@ -50,6 +50,8 @@ impl Player {
         // A level's run belongs to its tasks throughout, and so does a challenge's after its end.
         let lesson = self.lesson();
         match (self.task(), lesson.challenge()) {
+            // Repairs are played on runs of their own.
+            (Some(task), _) if task.repairs.is_some() => None,
             (Some(task), _) => Some(task),
             (None, Some((block, task, _))) if self.block() > block => Some(task),
             (None, _) if lesson.is_level() => lesson.tasks().next(),

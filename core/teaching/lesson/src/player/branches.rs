@@ -3,7 +3,7 @@
 use hashslot_message::{Message, message};
 use hashslot_sim::session::Bookmark;
 
-use super::{LESSON, Player};
+use super::{Choice, LESSON, Player};
 use crate::format::Block;
 use crate::{Observation, Refusal, refusal};
 
@@ -42,6 +42,7 @@ impl Player {
     #[doc(hidden)]
     pub fn fork_from_lesson(&mut self, action: Message) {
         self.seek_present();
+        self.revisits.choice = Choice::OwnRun;
         if self.session.current() == LESSON {
             let millis = self.session.world().elapsed().millis();
             let time = format!("+{}.{} s", millis / 1000, millis % 1000 / 100);
@@ -81,6 +82,7 @@ impl Player {
     /// Returns to the end of the lesson's main run.
     pub fn back_to_lesson(&mut self) {
         self.discard_experiment();
+        self.revisits.choice = Choice::Latest;
         self.branches.shows_result = false;
         self.session.switch(LESSON);
         self.seek_present();

@@ -14,7 +14,7 @@ use crate::judge::scripted::ScriptedRun;
 use crate::task::Action;
 
 /// The name of an experiment's branch.
-pub(super) const EXPERIMENT: &str = translatable!("the experiment");
+pub(crate) const EXPERIMENT: &str = translatable!("the experiment");
 
 impl Player {
     /// The experiment that the picture shows, with the index of its block. It may be over, or may
@@ -61,6 +61,14 @@ impl Player {
     /// Keeps the result on display, if the task that has just ended was an experiment.
     pub(super) fn keep_experiment(&mut self) {
         self.branches.shows_result |= self.experiment_branch().is_some();
+        self.record_experiment();
+    }
+
+    /// Whether Redis appears beside the design as soon as the experiment is done. If the text goes
+    /// back to that run, a moment decides.
+    #[doc(hidden)]
+    pub fn compares_at_once(&self) -> bool {
+        self.experiment().is_some_and(|(at, it)| it.compares && !self.lesson().is_revisited(at))
     }
 
     /// Drops the experiment's branch with its moves, and what the learner has forked from it.

@@ -146,7 +146,6 @@ impl Player {
     /// can be shown without returning to the lesson's main run.
     pub(super) fn is_reading_about_result(&self) -> bool {
         let block = self.lesson().blocks.get(self.block());
-        self.branches.shows_result
-            && block.is_none_or(|block| block.is_text() || matches!(block, Block::Quiz(_)))
+        self.branches.shows_result && block.is_none_or(Block::needs_no_run)
     }
 }

@@ -8,7 +8,7 @@ use crate::format::{
 };
 use crate::judge::shortfall;
 use crate::task::{Score, evidence, has_changed};
-use crate::{Observation, Refusal};
+use crate::{Observation, Refusal, revisit};
 
 /// The time for which a test waits to see that a task does not finish by itself.
 const IDLE_WAIT: SimDuration = SimDuration::from_secs(30);
@@ -20,6 +20,8 @@ impl Player {
         let Some(task) = lesson.task(block) else { return };
         let mut found = match &task.challenge {
             Some(challenge) => self.flaws_of_challenge(task, challenge),
+            // The experiment above has tested the repairs.
+            None if task.repairs.is_some() => Vec::new(),
             None => self.flaws_of_task(task),
         };
         let unreachable = |line| Finding::Task { line, flaw: TaskFlaw::Unreachable };
@@ -43,6 +45,9 @@ impl Player {
             .any(|session| task.wanted.iter().all(|wanted| evidence(session, &[]).holds(wanted)));
         let is_idle = is_idle && task.number().is_none();
         let mut found = Vec::from_iter(is_idle.then(|| flaw(TaskFlaw::Idle)));
+        if self.lesson().is_revisited(block) {
+            found.extend(revisit::flaws(self.lesson(), block, &self.session));
+        }
         match self.solve_task() {
             Err(error) => found.push(refused(error)),
             Ok(()) if self.block() == block => found.push(self.unmet(task)),

@@ -21,6 +21,7 @@ mod moves;
 mod redirect_options;
 mod released;
 mod remedies;
+mod revisit;
 mod star_trials;
 mod state;
 mod task;
@@ -47,11 +48,14 @@ use crate::{
 #[doc(hidden)]
 pub use activity::Activity;
 use branches::BranchState;
+pub(crate) use experiment::EXPERIMENT;
 pub use horizon::Horizon;
+use revisit::{Choice, RevisitState};
 #[doc(hidden)]
 pub use star_trials::StarCause;
 pub use state::{LessonState, StepRecord};
 use task::TaskState;
+pub(crate) use task::perform as perform_action;
 pub(crate) use trial::Trial;
 
 /// The time that passes before each step, so that seeking can reach the state before it.
@@ -84,6 +88,7 @@ pub struct Player {
     verdicts: BTreeMap<usize, RunnerRequest>,
     branches: BranchState,
     tasks: TaskState,
+    revisits: RevisitState,
     /// The learner's attempt, if the lesson is an incident. A test plays it without one.
     incident: Option<Box<Attempt>>,
     /// The files and variables that the shell lines so far have left.
@@ -132,13 +137,14 @@ impl Player {
             verdicts: BTreeMap::default(),
             branches: BranchState::default(),
             tasks: TaskState::default(),
+            revisits: RevisitState::default(),
             incident: None,
             guide,
             shell_steps: BTreeMap::new(),
             needless: Vec::new(),
             settling: Vec::new(),
             hints: Vec::new(),
-            branch_labels: [SOLUTION, experiment::EXPERIMENT]
+            branch_labels: [SOLUTION, EXPERIMENT]
                 .map(|name| (name.to_owned(), Message::plain(name)))
                 .into(),
         };
@@ -188,6 +194,7 @@ impl Player {
             verdicts: self.verdicts.clone(),
             branches: self.branches.clone(),
             tasks: self.tasks.clone(),
+            revisits: self.revisits.clone(),
             incident: None,
             guide: self.guide.clone(),
             shell_steps: self.shell_steps.clone(),
@@ -330,6 +337,8 @@ impl Player {
         if !self.branches.shows_result {
             self.back_to_lesson();
         }
+        self.revisits.choice = Choice::Latest;
+        self.pass_moment();
         let ask = self.next();
 
         // Undo must not reopen a scored question, or take back steps that the text has shown.
@@ -383,6 +392,9 @@ impl Player {
             return Ok(losses
                 .map_or_else(|why| vec![why.to_string()], |found| found.lines())
                 .into());
+        }
+        if matches!(line, Line::Step(_)) {
+            self.revisits.choice = Choice::OwnRun;
         }
         let since = self.session.now();
         if let Line::Step(step) = line
@@ -449,6 +461,7 @@ impl Player {
             horizon: self.horizon().map(|horizon| horizon.position),
             shows_result: self.branches.shows_result,
             can_undo: self.can_undo(),
+            is_at_moment: self.is_at_moment(),
             redirect_targets: self.redirect_targets(),
         }
     }

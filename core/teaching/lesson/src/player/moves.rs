@@ -128,6 +128,9 @@ impl Player {
         if task.challenge.is_some() {
             return self.play_way(&task.moves).map(drop);
         }
+        if task.repairs.is_some() {
+            return self.solve_repairs().map_err(|why| (task.line, why));
+        }
         for written in &task.moves {
             self.play_move(&written.what).map_err(|why| (written.line, why))?;
             if self.block() != block {

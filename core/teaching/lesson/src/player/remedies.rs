@@ -42,7 +42,7 @@ impl Player {
     fn disclosure(&self) -> Disclosure {
         match self.experiment() {
             Some((_, task)) if task.is_secret => Disclosure::Secret,
-            Some((_, task)) if !task.compares || !self.is_after_experiment() => Disclosure::Rule,
+            Some(_) if !self.compares_at_once() || !self.is_after_experiment() => Disclosure::Rule,
             None if self.challenge().is_some() => Disclosure::Rule,
             _ => Disclosure::RuleAndRedis,
         }

@@ -46,14 +46,17 @@ pub struct LessonState {
     /// Whether there is a move that Undo would take back.
     #[serde(default)]
     pub can_undo: bool,
+    /// Whether the current block names a moment, which waits until the learner asks for it.
+    #[serde(default)]
+    pub is_at_moment: bool,
 }
 
 impl LessonState {
     /// Whether the lesson only waits for a prose or `look` block to be acknowledged. Both stay
-    /// visible, so a front end can continue straight to the next interactive block.
+    /// visible, so a front end can continue straight to the next interactive block or moment.
     pub fn can_read_on(&self) -> bool {
         let is_text = matches!(self.ask, RunnerRequest::Show { .. } | RunnerRequest::Look { .. });
-        is_text && self.pause == Pause::Waiting
+        is_text && !self.is_at_moment && self.pause == Pause::Waiting
     }
 
     /// The only option of the open prediction that redirects the client to `node`.

@@ -7,7 +7,7 @@ use hashslot_sim::Session;
 use hashslot_sim::step::{Port, Step};
 
 use super::challenge::Tries;
-use super::{Activity, Player};
+use super::{Activity, Choice, Player};
 use crate::format::{Challenge, Gesture, Measure, Move, Task};
 use crate::guide::Guide;
 use crate::judge::{StepOutcome, moved_keys};
@@ -125,6 +125,7 @@ impl Player {
         let snapshot = self.snapshot_with(before);
         self.tasks.snapshots.push(snapshot);
         self.tasks.actions.push(action);
+        self.revisits.choice = Choice::Latest;
         (self.tasks.is_unfit, self.tasks.line_error) = (false, None);
     }
 
@@ -195,7 +196,14 @@ impl Player {
         if self.counts_questions() {
             return Err(refusal!("a question cannot be taken back: go on, or try again"));
         }
-        self.take_back()
+        self.take_back()?;
+
+        // The note on an earlier move of an experiment may be what has led to the dead end.
+        let is_experiment = self.task().is_some_and(|task| task.experiment.is_some());
+        if let Some(last) = self.tasks.actions.last_mut().filter(|_| is_experiment) {
+            last.note = None;
+        }
+        Ok(())
     }
 
     pub(super) fn can_undo(&self) -> bool {
@@ -222,6 +230,7 @@ impl Player {
         self.branches.shows_result = false;
         (self.session, self.runner, self.guide) = (before.session, before.runner, before.guide);
         (self.done, self.verdicts) = (before.done, before.verdicts);
+        self.revisits.forget_from(self.runner.block());
         self.note_best();
         Ok(())
     }
@@ -247,6 +256,10 @@ impl Player {
         if task.challenge.is_some() {
             return self.request(ChallengeRequest::Skip);
         }
+        if task.repairs.is_some() {
+            self.skip_repairs();
+            return Ok(());
+        }
         if task.terminal.is_some() {
             self.skip()?;
             return if self.offers_rebuild() { self.rebuild() } else { Ok(()) };
@@ -267,7 +280,8 @@ impl Player {
     }
 }
 
-fn perform(
+/// Runs the steps of one action of `task`, and then the time that belongs to it.
+pub(crate) fn perform(
     session: &mut Session,
     task: &Task,
     (block, kind): (usize, ActionKind),

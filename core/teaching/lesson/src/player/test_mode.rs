@@ -61,7 +61,7 @@ impl Player {
     pub(crate) fn pass_exercise(&mut self) {
         let block = self.block();
         // The next task begins where this one ends. The ordinary test reports a failure.
-        if self.task().is_some() && self.solve_task().is_ok() {
+        if self.task().is_some() && self.repairs().is_none() && self.solve_task().is_ok() {
             self.tasks.snapshots.clear();
         }
         self.discard_experiment();

@@ -84,6 +84,10 @@ pub fn find(lines: &[&str], body: usize) -> Vec<KeySlip> {
 fn keys_of(tag: &str, rows: &[SourceLine]) -> Vec<&'static str> {
     match tag {
         "goal" => goal::key_names(),
+        // The steps of a repair, such as `design redis`, are no keys.
+        "level-task" if rows.iter().any(|row| row.text.starts_with("repair:")) => {
+            task::REPAIR_KEYS.to_vec()
+        }
         "level-task" => {
             let mut keys = [task::key_names(false), vec!["then", "also", "wrong"]].concat();
             if rows.iter().any(|row| row.text.trim_end().ends_with("terminal")) {

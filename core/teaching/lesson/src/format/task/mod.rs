@@ -12,6 +12,7 @@ mod measure;
 mod moves;
 mod read;
 mod read_challenge;
+mod repairs;
 mod terminal;
 
 use bytes::Bytes;
@@ -33,6 +34,8 @@ pub(crate) use moves::EVERY_NODE;
 pub use moves::{Move, Object, Play, WrittenMove};
 pub(crate) use read::condition;
 pub(super) use read::{key_names, read, read_challenge};
+pub(super) use repairs::KEY_NAMES as REPAIR_KEYS;
+pub use repairs::{Expectation, Repair, RepairFault, Repairs};
 pub use terminal::TerminalTask;
 
 /// A `level-task` or `level-challenge` block.
@@ -92,6 +95,9 @@ pub struct Task {
     /// Whether the author wants the task to begin while the cluster is still changing.
     #[serde(default)]
     pub begins_settling: bool,
+    /// The table of repairs, if the task is to repair the design of the experiment above it.
+    #[serde(default)]
+    pub repairs: Option<Repairs>,
 }
 
 /// A button, or a text field with a button.
@@ -138,6 +144,14 @@ impl Task {
     /// as a gesture, a button, a field or for typing.
     pub fn allows(&self, step: &Step) -> bool {
         self.terminal.is_some() || is_free_step(step) || self.offers(step)
+    }
+
+    /// Whether the task is done when a command fails, which is then its point.
+    #[doc(hidden)]
+    pub fn ends_with_error(&self) -> bool {
+        let Some(TaskCondition::Goal(last)) = self.wanted.last() else { return false };
+        let ConditionKind::Answer { output, .. } = &last.what else { return false };
+        output.first().is_some_and(|line| line.text.trim_start().starts_with("(error)"))
     }
 
     /// The number that the learner must read from their own cluster, in a workshop.

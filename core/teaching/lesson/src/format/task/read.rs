@@ -5,6 +5,7 @@ use hashslot_sim::step::{Line, Step, parse_designs};
 
 use super::experiment::ExperimentKeys;
 use super::read_challenge::{KEY_NAMES as CHALLENGE_KEYS, LIMIT_DEFAULT};
+use super::repairs::{self, Repairs};
 use super::terminal::{self, TerminalTask};
 use super::{Challenge, CommandForm, Control, Gesture, Task, TaskCondition, has_blank};
 use crate::format::blocks::{Fence, SourceLine};
@@ -32,6 +33,7 @@ struct Draft<'a> {
     challenge: Option<Challenge>,
     terminal: Option<TerminalTask>,
     experiment: ExperimentKeys,
+    repairs: Option<Repairs>,
     controls: Vec<Control>,
     /// The steps of the controls, whose nodes and clients must exist.
     control_steps: Vec<(SourceLine<'a>, Step)>,
@@ -73,6 +75,11 @@ fn read_task(
         names.enter_shell();
     }
 
+    // The text of a released task, which has a solution, may have a line that begins with `fault:`.
+    if dialect == Dialect::Task && !fence.lines.iter().any(|line| line.starts_with("solution:")) {
+        keys.extend(repairs::KEY_NAMES);
+    }
+
     let syntax = Syntax {
         block: "a task",
         text: "text",
@@ -84,6 +91,7 @@ fn read_task(
         challenge,
         terminal,
         experiment: ExperimentKeys::default(),
+        repairs: None,
         controls: Vec::new(),
         control_steps: Vec::new(),
         commands: Vec::new(),
@@ -110,7 +118,10 @@ fn read_task(
     let mut task = draft.into_task(fence.line, Markdown::parse(&rows.text));
     if !rows.has_errors {
         task.experiment = experiment.finish(&task, diagnostics);
-        check(&task, diagnostics);
+        match &task.repairs {
+            Some(repairs) => check_repairs(&task, repairs, diagnostics),
+            None => check(&task, diagnostics),
+        }
     }
     Block::Task(Box::new(task))
 }
@@ -137,6 +148,9 @@ impl<'a> Keys<'a> for Draft<'a> {
         }
 
         match (key, value) {
+            ("repair" | "fault", _) => {
+                return self.repairs.get_or_insert_default().read_value(key, row, value);
+            }
             ("button" | "field", "") => return Err(whole(value, "this has no label", "write one")),
             ("button" | "field", _) => self.controls.push(Control {
                 label: value.to_owned(),
@@ -180,6 +194,9 @@ impl<'a> Keys<'a> for Draft<'a> {
             return challenge.read_item(key, row, text).map(|()| true);
         }
         match (key, self.controls.last_mut()) {
+            ("repair" | "fault", _) => {
+                self.repairs.get_or_insert_default().read_item(key, row).map(|()| true)
+            }
             ("button" | "field", Some(control)) => {
                 let step = read_counter(key, text)?;
                 self.control_steps.push((row, step.clone()));
@@ -243,12 +260,27 @@ impl Draft<'_> {
             terminal: self.terminal,
             experiment: None,
             begins_settling: self.begins_settling,
+            repairs: self.repairs,
         }
     }
 }
 
 pub(crate) fn condition(row: SourceLine, text: &str) -> Result<TaskCondition, TextError> {
     momentary_condition(row, text).map(TaskCondition::from)
+}
+
+/// Checks a task with repairs, which has only its text besides.
+fn check_repairs(task: &Task, repairs: &Repairs, diagnostics: &mut Diagnostics) {
+    let has_tools = !task.tools.is_empty() || !task.controls.is_empty() || task.needs_typing();
+    if has_tools || !task.wanted.is_empty() || !task.moves.is_empty() || task.experiment.is_some() {
+        let help = "move `repair:` and `fault:` to a task of their own, below the experiment";
+        return diagnostics.add_line(task.line, "a task with repairs has no other keys", help);
+    }
+    if task.text.nodes.is_empty() {
+        let help = "write first what the learner should do";
+        diagnostics.add_line(task.line, "this task has no text", help);
+    }
+    repairs.check(task.line, diagnostics);
 }
 
 /// Checks that a task is complete, and that its solution uses its tools.

@@ -178,7 +178,7 @@ impl Challenge {
 }
 
 /// Parses the value of `cluster:`, as in the front matter.
-fn parse_stage(value: &str) -> Result<Stage, TextError> {
+pub(super) fn parse_stage(value: &str) -> Result<Stage, TextError> {
     const EXAMPLE: &str = "cluster: { masters: 3, replicas: 1 }";
     const KEYS: Keys = &[("cluster", EXAMPLE)];
     let text = normalize::front_matter(&[&format!("cluster: {value}")]).concat();

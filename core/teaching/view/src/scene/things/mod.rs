@@ -7,6 +7,7 @@ mod answers;
 mod beliefs;
 mod cables;
 mod crowns;
+mod pointed;
 mod sides;
 mod tiles;
 
@@ -19,6 +20,7 @@ pub use answers::{Answer, AnswerKind};
 pub use beliefs::Belief;
 pub use cables::{Cable, CableState};
 pub use crowns::{Crown, Election, Succession, Token};
+pub use pointed::Pointed;
 pub use tiles::{KeyWay, NodeTiles, Tile, TileState};
 
 /// The things at one instant. A large cluster and another node's view have only `sides`, if any.
