@@ -3,12 +3,13 @@
 use hashslot_base::Layer;
 use hashslot_lesson::format::Lesson;
 use hashslot_message::Locale;
+use hashslot_view::scene::things::Pointed;
 
 use crate::geometry::Size;
 use crate::markup::{Attribute, Element};
 use crate::{
     Drawing, EstimatedWidths, LayoutPlan, LessonNeeds, Markup, Picture, Snapshot, Sources,
-    placement_panel, visible_messages,
+    StageSetup, TaskOverlay, placement_panel, visible_messages,
 };
 
 /// The space above and below the content of a figure.
@@ -50,17 +51,48 @@ impl Figure {
             has_caches: needs.has_caches,
             ..Sources::new(snapshot, (&front.staging, layers), &layout, locale, &EstimatedWidths)
         };
-        let picture = Picture::of(&sources);
-        let drawing = picture.draw(&sources);
+        let panel = || placement_panel(snapshot, &front.cluster, false, locale);
+        Figure {
+            placement: layers.has(Layer::Placement).then(|| panel().serialize(&EstimatedWidths)),
+            ..Figure::cropped(&sources, size)
+        }
+    }
+
+    /// Draws a moment of an experiment as the lab does, with the `pointed` things lit. `block` is
+    /// the index of the experiment.
+    #[doc(hidden)]
+    pub fn of_moment(
+        (snapshot, pointed): (&Snapshot, &[Pointed]),
+        (lesson, block): (&Lesson, usize),
+        size: Size,
+        locale: &dyn Locale,
+    ) -> Figure {
+        let (setup, framing) = (StageSetup::of(lesson, false), lesson.framing_at(block));
+        let layers = framing.and_then(|framing| framing.layers).unwrap_or(setup.layers);
+        let layout = LayoutPlan::of(snapshot, &setup.founding, setup.needs, layers)
+            .limited_to(framing.map_or(&[], |framing| &framing.nodes))
+            .for_side()
+            .layout(size);
+
+        let overlay = TaskOverlay { shows_witnesses: true, ..TaskOverlay::default() };
+        let staging = (&lesson.front.staging, layers);
+        let sources = Sources {
+            level: Some(&overlay),
+            pointed,
+            ..Sources::new(snapshot, staging, &layout, locale, &EstimatedWidths)
+        };
+        Figure::cropped(&sources, size)
+    }
+
+    fn cropped(sources: &Sources, size: Size) -> Figure {
+        let picture = Picture::of(sources);
+        let drawing = picture.draw(sources);
         let text = [drawing.description.clone()].into_iter().chain(picture.card_descriptions());
+
         let (top, bottom) = drawing.vertical_extent;
         let (top, height) = ((top - MARGIN).round(), (bottom - top + 2.0 * MARGIN).round());
         let view_box = format!("0 {top} {} {height}", size.width);
-        let panel = || placement_panel(snapshot, &front.cluster, false, locale);
-        Figure {
-            svg: Drawing { view_box, ..drawing }.into_svg(),
-            placement: layers.has(Layer::Placement).then(|| panel().serialize(&EstimatedWidths)),
-            text: text.collect(),
-        }
+        let text = text.collect();
+        Figure { svg: Drawing { view_box, ..drawing }.into_svg(), placement: None, text }
     }
 }

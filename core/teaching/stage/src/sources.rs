@@ -3,7 +3,7 @@
 use hashslot_base::{Layer, Layers, Slot};
 use hashslot_lesson::format::{LookTarget, Staging};
 use hashslot_message::{Locale, Message};
-use hashslot_view::scene::things::{Belief, KeyWay, NodeTiles};
+use hashslot_view::scene::things::{Belief, KeyWay, NodeTiles, Pointed};
 use hashslot_view::scene::{self, Change, Moment, Scene, Stream};
 use hashslot_view::{NodeOnStage, ProcessStatus, SlotArc, Stage};
 
@@ -92,6 +92,8 @@ pub struct Sources<'a> {
     pub cover: Option<&'a Cover>,
     /// The targets that the lesson highlights.
     pub highlights: &'a [LookTarget],
+    /// The things that the marked phrases of a moment point at.
+    pub pointed: &'a [Pointed],
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
     /// Whether each customer is an element that moves from frame to frame. The lab paints its own.
@@ -131,6 +133,7 @@ impl<'a> Sources<'a> {
             messages: &[],
             cover: None,
             highlights: &[],
+            pointed: &[],
             has_caches: false,
             has_moving_customers: false,
             alarmed: &[],

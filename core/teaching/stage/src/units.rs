@@ -4,10 +4,12 @@ use hashslot_base::{SimDuration, SlotRange};
 use hashslot_message::{Arg, Message, format_bytes, message, plural};
 
 /// Formats a duration as `0.4 s`, `12 s` or `5 min`: coarse enough that a card seldom changes.
+///
+/// Tenths are cut off as in `format_ms`, so that a picture and a text give the same time.
 pub fn duration(span: SimDuration) -> String {
     match span.millis() {
-        millis @ ..9_950 if millis.div_ceil(100) % 10 != 0 => {
-            format!("{}.{} s", millis.div_ceil(100) / 10, millis.div_ceil(100) % 10)
+        millis @ ..10_000 if millis / 100 % 10 != 0 => {
+            format!("{}.{} s", millis / 1_000, millis / 100 % 10)
         }
         millis @ ..600_000 => format!("{} s", (millis + 500) / 1_000),
         millis => format!("{} min", millis / 60_000),
@@ -38,5 +40,20 @@ pub(crate) fn slots_name(slots: &[SlotRange]) -> Message {
         [range] if range.first == range.last => message!("slot {slot}", slot = range.first),
         [range] => message!("slots {range}", range = Arg::verbatim(range)),
         _ => plural!(slot_count(slots), "{count} slot", "{count} slots"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hashslot_message::format_ms;
+
+    use super::*;
+
+    #[test]
+    fn a_picture_and_a_text_give_the_same_tenths() {
+        for millis in 1_000..10_000 {
+            let in_text = format_ms(millis).replace(".0", "");
+            assert_eq!(duration(SimDuration::from_millis(millis)), in_text);
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! Draws what a node believes as a speech bubble beside its card, with a ring for a timer.
 
-use hashslot_view::scene::things::Belief;
+use hashslot_view::scene::things::{Belief, Pointed};
 
 use super::shapes::{circle, decorative, group, path, rect, text};
 use crate::belief_words::Words;
@@ -20,12 +20,16 @@ pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
 
     let mut speakers = speakers(sources);
     // The widest cards are those with the fault, so their bubbles get the first places.
-    speakers.sort_by_key(|(port, _)| layout.area(*port).map(|card| -card.width() as i32));
+    // Those that the text points at come before them.
+    let is_lit = |port: u16| sources.pointed.contains(&Pointed::Bubble(port));
+    speakers.sort_by_key(|&(port, _)| {
+        (!is_lit(port), layout.area(port).map(|card| -card.width() as i32))
+    });
 
     let bubble = |(port, words): &(u16, Words)| {
         let spot = *layout.spots.get(port)?;
-        let bubble = Bubble::place(sources, layout, spot, words, labels)?;
-        Some(bubble.draw(words, spot).with(Attribute::DataFrom, port.to_string()))
+        let bubble = Bubble::place(sources, layout, (spot, is_lit(*port)), words, labels)?;
+        Some(bubble.draw(words, spot, is_lit(*port)).with(Attribute::DataFrom, port.to_string()))
     };
     decorative(speakers.iter().filter_map(bubble))
 }
@@ -55,11 +59,12 @@ struct Bubble {
 }
 
 impl Bubble {
-    /// Finds a free place for the longest form of `words`.
+    /// Finds a free place for the longest form of `words`. A bubble that the text points at must be
+    /// seen, so it lies on its own card if there is no such place.
     fn place(
         sources: &Sources,
         layout: &Layout,
-        spot: Placement,
+        (spot, is_lit): (Placement, bool),
         words: &Words,
         labels: &mut Labels,
     ) -> Option<Bubble> {
@@ -87,12 +92,16 @@ impl Bubble {
             }
 
             let extent = (width + margin, lines.len() as f64 * (size + 2.0) + 8.0);
-            let area = labels.place(extent, places(layout, card, extent))?;
+            let centre = Point::new(card.x_at(0.5), card.bottom - extent.1 / 2.0 - 2.0);
+            let on_card = is_lit.then(|| Rect::around(centre, extent.0, extent.1));
+            let on_card =
+                on_card.filter(|area| area.left >= 0.0 && area.right <= layout.size.width);
+            let area = labels.place(extent, places(layout, card, extent)).or(on_card)?;
             Some(Bubble { area, lines, size })
         })
     }
 
-    fn draw(&self, words: &Words, spot: Placement) -> Element {
+    fn draw(&self, words: &Words, spot: Placement, is_lit: bool) -> Element {
         let Bubble { area, size, .. } = *self;
         let ring = words.timer.map(|share| {
             let centre = Point::new(area.left + PADDING + RING_RADIUS + 1.0, area.centre().y);
@@ -111,8 +120,9 @@ impl Bubble {
             text(line, *font, size, Point::new(x, y), "middle")
         };
         group(&["bubble", "pill", hue_class(spot.hue), words.tone.class()])
+            .child(is_lit.then(|| rect("halo", area.grown(6.0), 16.0)))
             .child(rect("", area, 11.0))
-            .child(path(&["tail"], self.tail(spot.area)))
+            .child((!area.overlaps(spot.area)).then(|| path(&["tail"], self.tail(spot.area))))
             .child(ring)
             .children(self.lines.iter().enumerate().map(line))
     }

@@ -24,6 +24,7 @@ pub mod shapes;
 mod shop;
 mod sides;
 mod silences;
+mod spotlight;
 pub(crate) mod stream;
 mod tiles;
 mod walls;

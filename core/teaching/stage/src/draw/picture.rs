@@ -207,6 +207,7 @@ impl Picture {
             decorative(self.lanes.iter().map(|lane| lane.draw(sources))),
             links::connections(sources, layout, &self.clients),
             frames.into(),
+            super::spotlight::draw(sources, layout),
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),
             cables::pings(sources, layout),

@@ -6,7 +6,7 @@
 
 use std::iter::repeat_n;
 
-use hashslot_view::scene::things::{NodeTiles, Tile, TileState};
+use hashslot_view::scene::things::{NodeTiles, Pointed, Tile, TileState};
 
 use super::shapes::{disc, group, path, rect, square, strokes_of_x, text};
 use crate::geometry::{Point, Rect, px};
@@ -52,6 +52,8 @@ struct Run {
     hue: &'static str,
     label: String,
     is_followed: bool,
+    /// Whether the text points at it.
+    is_lit: bool,
 }
 
 impl TileGrid {
@@ -96,6 +98,7 @@ impl TileGrid {
                 },
                 label: key.filter(|_| is_numbered).map(number_of).unwrap_or_default(),
                 is_followed: key.is_some() && key == followed && small_class(pitch).is_none(),
+                is_lit: sources.pointed.contains(&Pointed::Tiles(tiles.port, state)),
             });
         }
         Some(TileGrid { pitch, runs })
@@ -116,11 +119,24 @@ impl TileGrid {
         let ring =
             |run: &Run| rect("followed", Rect::around(run.centre, side, side).grown(2.0), 6.0);
         group(&["tiles"])
+            .child(self.halo())
             .child(shapes.collect::<Markup>())
             .child(
                 self.runs.iter().filter(|it| !it.label.is_empty()).map(label).collect::<Markup>(),
             )
             .child(self.runs.iter().find(|run| run.is_followed).map(ring))
+    }
+
+    /// Lights the tiles that the text points at. They may be yellow themselves, so it has an edge.
+    fn halo(&self) -> Markup {
+        let layer = |(class, reach): (&'static str, f64)| {
+            self.runs.iter().filter(|run| run.is_lit).map(move |run| {
+                let first = Rect::around(run.centre, self.pitch, self.pitch);
+                let right = first.left + self.pitch * run.count as f64;
+                rect(class, Rect { right, ..first }.grown(reach), reach)
+            })
+        };
+        [("halo-edge", 4.5), ("halo", 3.0)].into_iter().flat_map(layer).collect()
     }
 
     /// Draws runs of one state. Small tiles are dashed lines, which cost no more than their rows.
