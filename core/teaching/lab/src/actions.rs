@@ -176,6 +176,7 @@ impl ActionLog {
             Action::Try(_, lines) => 2 * lines.len(),
             Action::Incident(_)
             | Action::RunWithout(..)
+            | Action::Level(LevelRequest::Repair(_))
             | Action::Level(LevelRequest::Challenge(ChallengeRequest::Finish)) => SLOW_WEIGHT,
             Action::Level(LevelRequest::Act(lines)) => 2 * lines.len().max(1),
             Action::Level(LevelRequest::Workshop(request)) => match request {

@@ -50,7 +50,7 @@ pub const BUILTIN_WORKSHOPS: &[BuiltinLesson] = &index::<{ WORKSHOPS.len() }>(WO
 
 /// The lessons whose text is translated: the chapters, the lessons that they have replaced, and
 /// those to which the levels link.
-const TRANSLATED: [&str; 20] = [
+const TRANSLATED: [&str; 21] = [
     "which-server-has-my-key",
     "asking-the-wrong-server",
     "when-is-a-write-safe",
@@ -60,6 +60,7 @@ const TRANSLATED: [&str; 20] = [
     "is-it-really-dead",
     "which-replica-takes-over",
     "both-sides-keep-selling",
+    "a-server-comes-back",
     "hash-slots",
     "redirects",
     "replication",

@@ -26,6 +26,7 @@ pub const CHAPTERS: &[Chapter] = &[
             "restart-and-persistence",
             "security",
             "monitoring-and-backup",
+            "a-server-comes-back",
             "endless-resync",
             "running-it-for-real",
             "machines-and-zones",

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hashslot_lesson::LESSON;
 use hashslot_message::Message;
 use hashslot_sim::session::Twin;
 use hashslot_view::designs::{Designs, Outcomes};
@@ -21,6 +22,8 @@ pub struct ExperimentState {
     /// Whether the designs must not be named.
     #[serde(default)]
     pub is_secret: bool,
+    /// Whether the experiment waits for its first move, after the moves of another were taken back.
+    pub is_fresh: bool,
     /// Redis with the same steps, once it may be seen.
     pub redis: Option<Arc<RedisSide>>,
 }
@@ -55,7 +58,7 @@ impl Workspace {
             // Redis appears once the learner has seen the harm.
             Some((block, it)) => {
                 let is_found = self.player.is_after_experiment() && self.unseen_actions == 0;
-                (it.designs, Some(block), it.compares && is_found)
+                (it.designs, Some(block), self.player.compares_at_once() && is_found)
             }
             // A challenge's day is scored, and a live cluster's clients cannot be repeated.
             None => {
@@ -73,10 +76,18 @@ impl Workspace {
         // The branch forks only at the first move, but the frame is there before it.
         shown.stage.adapt_to(designs);
         let redis = redis.map(Arc::new);
-        shown.experiment = Some(ExperimentState { designs, block, is_secret, redis });
+        let is_fresh = block.is_some_and(|block| self.is_fresh(block));
+        shown.experiment = Some(ExperimentState { designs, block, is_secret, is_fresh, redis });
     }
 
-    fn redis_side(&mut self, is_task: bool) -> Option<RedisSide> {
+    fn is_fresh(&self, block: usize) -> bool {
+        let lesson = self.player.lesson();
+        let follows_another =
+            (0..block).filter_map(|at| lesson.task(at)).any(|it| it.experiment.is_some());
+        follows_another && self.player.session().current() == LESSON
+    }
+
+    pub(crate) fn redis_side(&mut self, is_task: bool) -> Option<RedisSide> {
         let TwinCache { twin, milestones } = &mut *self.twin;
         if Twin::sync(twin, self.player.session()) {
             *milestones = Milestones::default();

@@ -27,6 +27,8 @@ pub mod compat;
 mod course;
 mod escaped_reply;
 #[doc(hidden)]
+pub mod exhibit;
+#[doc(hidden)]
 pub mod experiment;
 pub mod hand_in;
 #[allow(missing_docs, reason = "the module is for our own front ends")]
@@ -114,6 +116,12 @@ impl Lab {
     #[doc(hidden)]
     pub fn player(&self) -> Option<&hashslot_lesson::Player> {
         self.workspace.as_ref().map(|workspace| &workspace.player)
+    }
+
+    /// The player whose run the picture shows: that of a moment or a repair, if one is open.
+    #[doc(hidden)]
+    pub fn pictured_player(&self) -> Option<&hashslot_lesson::Player> {
+        self.workspace.as_ref().map(Workspace::pictured_player)
     }
 
     /// Handles one request and returns its responses.

@@ -209,6 +209,7 @@ impl Workspace {
 
     pub(super) fn opened(&mut self, viewpoint: &Viewpoint, note: Option<Message>) -> ResponseKind {
         self.check_for_dead_end();
+        self.catch_up_exhibit();
         let (id, key) = match &self.opened {
             LabSource::Shelved { id, .. } => (Some(id.clone()), id.clone()),
             LabSource::Text { source, .. } => (None, own_key(source)),

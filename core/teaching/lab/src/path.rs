@@ -125,6 +125,23 @@ const SUCCESSORS: [(&str, &str); 11] = [
     ("create-a-cluster", "your-first-cluster"),
 ];
 
+/// The chapters that end in a challenge. A shared link has their stars after those of the levels,
+/// so a new one comes last.
+const STARRED_CHAPTERS: [&str; 6] = [
+    "when-is-a-write-safe",
+    "how-news-travels",
+    "is-it-really-dead",
+    "which-replica-takes-over",
+    "both-sides-keep-selling",
+    "could-you-do-better",
+];
+
+/// The ids of the units that award stars, in the order of the digits of a shared link.
+pub fn starred() -> impl Iterator<Item = &'static str> {
+    let levels = BuiltinLesson::all().filter(|builtin| builtin.is_level());
+    levels.map(|level| level.id).chain(STARRED_CHAPTERS)
+}
+
 /// The levels and chapters, in the order of play.
 pub fn units() -> impl Iterator<Item = &'static BuiltinLesson> {
     PATH.iter().flat_map(Question::units)
@@ -156,6 +173,14 @@ impl Question {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_stars_of_every_challenge_on_the_path_are_counted() {
+        for unit in units() {
+            let has_challenge = unit.source.contains("```level-challenge");
+            assert_eq!(starred().any(|id| id == unit.id), has_challenge, "{}", unit.id);
+        }
+    }
     use crate::BUILTIN_LEVELS;
 
     #[test]

@@ -1,5 +1,6 @@
 //! Lab protocol responses: plain serializable data.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hashslot_base::{NodeId, SimDuration};
@@ -10,6 +11,7 @@ use hashslot_lesson::exercise::Exercise;
 use hashslot_lesson::format::{Block, Lesson};
 use hashslot_lesson::incident::IncidentState;
 use hashslot_lesson::readable::Format;
+use hashslot_lesson::revisit::Results;
 use hashslot_lesson::task::Offer;
 use hashslot_lesson::{LessonState, Refusal};
 use hashslot_message::{Locale, Message, binary_fields};
@@ -22,6 +24,7 @@ use hashslot_view::{
 use serde::{Deserialize, Serialize};
 
 use crate::authoring::RecordedStep;
+use crate::exhibit::ExhibitState;
 use crate::experiment::ExperimentState;
 use crate::presentation::Turn;
 use crate::sandbox::{RedisCliState, SandboxState};
@@ -281,11 +284,19 @@ pub struct ViewState {
     #[doc(hidden)]
     #[serde(skip)]
     pub goal_offers: Vec<Offer>,
+    /// The moment or the repair that the picture shows in place of the lesson's run.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub exhibit: Option<ExhibitState>,
+    /// The results in each table of repairs, by block.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub repairs: BTreeMap<usize, Results>,
 }
 
 binary_fields!(
     ViewState: client_actors, refusal, output_format, node_ids, turn, replay_from, is_dead_end,
-    sequence, experiment, goal_offers
+    sequence, experiment, goal_offers, exhibit, repairs
 );
 
 impl ViewState {

@@ -104,6 +104,8 @@ pub fn build(
         sequence: None,
         experiment: None,
         goal_offers: Vec::new(),
+        exhibit: None,
+        repairs: player.repair_results().clone(),
     }
 }
 

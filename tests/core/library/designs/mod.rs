@@ -5,6 +5,7 @@ mod claims;
 mod experiments;
 mod harms;
 mod narration;
+mod revisits;
 mod twin;
 
 use hashslot_core::node::{Design, Designs};
@@ -14,6 +15,7 @@ use hashslot_core::sim::{Session, Setup};
 /// The steps that show the harm of a design.
 struct Case {
     design: Design,
+    masters: u16,
     replicas: u16,
     steps: Vec<&'static str>,
 }
@@ -56,14 +58,23 @@ impl Case {
                 let hiccup = ["$ data 7001 20gb", "7001> CLIENT KILL TYPE replica", "$ run 10s"];
                 (1, after_shop(&[&hiccup[..], &["$ kill 7001", "$ run 15s"]].concat()))
             }
+            Design::OneWitness => {
+                (1, after_shop(&["$ cut 7001 <-> 7004", "$ cut 7001 <-> 7000", "$ run 25s"]))
+            }
+            Design::AllWitnesses => {
+                (1, after_shop(&["$ kill 7001", "$ run 2s", "$ kill 7003", "$ run 40s"]))
+            }
             other => panic!("{other:?} needs a case"),
         };
-        Case { design, replicas, steps }
+
+        // Of three masters, all others are a majority.
+        let masters = if design == Design::AllWitnesses { 5 } else { 3 };
+        Case { design, masters, replicas, steps }
     }
 
     /// Plays the steps under the design.
     fn play(&self, seed: u64) -> Session {
-        let mut session = start(seed, self.replicas);
+        let mut session = start_with(seed, self.masters, self.replicas);
         session.apply(&Step::Design(Designs::from_iter([self.design])));
         play(&mut session, &["$ run 1ms"]);
         play(&mut session, &self.steps);
@@ -95,7 +106,11 @@ const FOURTH_MASTER: [&str; 3] =
     ["$ add node 7006", "7006> CLUSTER MEET 127.0.0.1 7000", "$ run 15s"];
 
 fn start(seed: u64, replicas: u16) -> Session {
-    let mut setup = Setup { seed, replicas, ..Setup::default() };
+    start_with(seed, 3, replicas)
+}
+
+fn start_with(seed: u64, masters: u16, replicas: u16) -> Session {
+    let mut setup = Setup { seed, masters, replicas, ..Setup::default() };
     setup.config.node_timeout_ms = 5_000;
     Session::new(setup)
 }

@@ -59,6 +59,7 @@ pub fn step_towards(target: &Place, state: &LessonState, vote: &[usize]) -> Opti
         (RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. }, _) => {
             Some(RequestKind::ChooseAll { options: vote.to_vec() })
         }
+        _ if state.is_at_moment => Some(RequestKind::Continue),
         (RunnerRequest::Task { .. }, _) => Some(RequestKind::Level(LevelRequest::Skip)),
         (RunnerRequest::Perform { .. }, _) => Some(RequestKind::RunBlock { block: state.block }),
         (

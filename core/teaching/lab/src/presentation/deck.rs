@@ -1,6 +1,7 @@
 //! Makes the turns of a presentation, one block at a time, as the presenter gets there.
 
-use hashslot_lesson::format::{Block, Exchange, Inline, Lesson, Markdown, Node};
+use hashslot_lesson::format::{Block, Exchange, Inline, Lesson, Markdown, Node, Repairs};
+use hashslot_lesson::revisit::Cell;
 use hashslot_lesson::{Player, Refusal, RunnerRequest, refusal};
 use hashslot_sim::step::{Line, Step};
 use hashslot_view::Milestones;
@@ -10,6 +11,7 @@ use crate::Workspace;
 use crate::actions::ActionLog;
 use crate::class::Place;
 use crate::request::{LessonRequest, PlayRequest, RunRequest};
+use crate::task::LevelRequest;
 use crate::view_state::ViewCursor;
 use crate::viewpoint::Viewpoint;
 
@@ -110,6 +112,7 @@ impl Deck {
 
     /// Adds the turns of the next block that is no text, after those of the prose above it.
     fn add_block(&mut self) -> Result<(), Refusal> {
+        self.add_revisits()?;
         let sight = self.add_prose()?;
         let (lesson, block) = (self.driver.player.lesson().clone(), self.driver.player.block());
         self.untold = block + 1;
@@ -133,6 +136,10 @@ impl Deck {
                 self.play(LessonRequest::WhatIf(0))?;
                 self.add_moments(Workspace::stops_of_steps);
             }
+            Some(Block::Task(task)) if task.repairs.is_some() => {
+                self.add(Content::Task { block }, sight);
+                task.repairs.iter().try_for_each(|repairs| self.add_repairs(block, repairs))?;
+            }
             Some(Block::Task(task)) if task.challenge.is_none() => {
                 self.add(Content::Task { block }, sight);
                 // The captions of a puzzle tell its effects, and not the moves.
@@ -144,6 +151,48 @@ impl Deck {
             _ => {
                 self.add_answer_to_guess(sight);
                 self.add(Content::End, sight);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds the text below an experiment that has moments or repairs, each part with its picture.
+    fn add_revisits(&mut self) -> Result<(), Refusal> {
+        loop {
+            let player = &self.driver.player;
+            let (lesson, block) = (player.lesson().clone(), player.block());
+            let is_revisited = player.experiment().is_some_and(|(at, _)| lesson.is_revisited(at));
+            let is_text = matches!(
+                player.next(),
+                RunnerRequest::Show { .. }
+                    | RunnerRequest::Look { .. }
+                    | RunnerRequest::QuizVerdict { .. }
+            );
+            if !is_revisited || !player.is_after_experiment() || !is_text {
+                return Ok(());
+            }
+
+            let nodes = Vec::from_iter(prose_of(&lesson.blocks[block]));
+            if !nodes.is_empty() {
+                let sight = self.keep();
+                self.add_text(&nodes, sight);
+            }
+            self.play(LessonRequest::Continue)?;
+            self.untold = block + 1;
+        }
+    }
+
+    /// Adds each cell of a table of repairs. The right repair comes last.
+    fn add_repairs(&mut self, block: usize, repairs: &Repairs) -> Result<(), Refusal> {
+        let mut rows = Vec::from_iter(repairs.options.iter().enumerate());
+        rows.sort_by_key(|(_, repair)| repairs.is_right(repair));
+
+        for (repair, option) in rows {
+            for fault in 0..option.expected.len() {
+                let cell = Cell { block, repair, fault };
+                self.request(PlayRequest::Level(LevelRequest::Repair(cell)))?;
+                let sight = self.keep();
+                self.add(Content::Repair(cell), sight);
             }
         }
         Ok(())

@@ -11,6 +11,7 @@ mod stops;
 use std::ops::Range;
 
 use hashslot_lesson::format::Markdown;
+use hashslot_lesson::revisit::Cell;
 use hashslot_lesson::{Refusal, RunnerRequest, refusal};
 use serde::{Deserialize, Serialize};
 
@@ -71,6 +72,8 @@ pub enum Content {
     End,
     /// The steps of a `lab` block, before the moments that show their effects.
     Commands { block: usize },
+    /// The result of one repair against one fault.
+    Repair(Cell),
 }
 
 /// The progress of a question.

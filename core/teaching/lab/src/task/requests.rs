@@ -1,5 +1,6 @@
 //! The lab's requests at a task or a challenge.
 
+use hashslot_lesson::revisit::Cell;
 use hashslot_lesson::task::ChallengeRequest;
 use hashslot_lesson::workshop::WorkshopRequest;
 use hashslot_lesson::{Activity, Observation, Player, Refusal, RunnerRequest, refusal};
@@ -28,6 +29,15 @@ pub enum LevelRequest {
     Workshop(WorkshopRequest),
     /// Plays the solution of the open task, which then earns no mark.
     Skip,
+    /// Undoes all of the learner's actions in the open task.
+    Restart,
+    /// Plays a repair against a fault.
+    #[doc(hidden)]
+    Repair(Cell),
+    /// Shows the moment of the `look` block with this index again. With `None`, the picture
+    /// returns to the learner's place in the text.
+    #[doc(hidden)]
+    Revisit(Option<usize>),
 }
 
 impl Workspace {
@@ -76,6 +86,14 @@ impl Workspace {
                     self.start_playback(Player::skip_task)?;
                 }
             }
+            RunRequest::Play(PlayRequest::Level(LevelRequest::Restart)) => {
+                if self.player.activity() == Activity::Shell || self.player.challenge().is_some() {
+                    return Err(refusal!("this task cannot be started again: undo your moves"));
+                }
+                self.player.restart_task();
+                self.milestones.clear();
+                self.play_to_task();
+            }
             RunRequest::Play(PlayRequest::HoldTask) => self.player.hold_task(),
             RunRequest::Play(PlayRequest::ReleaseTask) => {
                 self.player.release_task();
@@ -97,6 +115,7 @@ impl Workspace {
                     | LessonRequest::WhatIf(_)
                     | LessonRequest::ContinueWithResult,
                 )
+                | PlayRequest::Level(LevelRequest::Repair(_) | LevelRequest::Revisit(_))
                 | PlayRequest::Do(_)
                 | PlayRequest::RunWithout(_)
                 | PlayRequest::Elapse(_)

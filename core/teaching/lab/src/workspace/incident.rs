@@ -181,6 +181,8 @@ impl Workspace {
             violation: None,
             experiment: None,
             goal_offers: Vec::new(),
+            exhibit: None,
+            repairs: Default::default(),
             sandbox: None,
             flights: Vec::new(),
             marks: Vec::new(),

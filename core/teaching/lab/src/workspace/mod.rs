@@ -8,7 +8,8 @@
 //! | `queries` | Why, the lists of the dock, and links |
 //! | `goal`, `incident` | the waits at a goal, and an incident that is open |
 //!
-//! Tasks, the sandbox and served clusters handle their requests in their own folders.
+//! Tasks, the sandbox and served clusters handle their requests in their own folders. While the
+//! picture shows a moment or a repair, `exhibit` handles those that are about the picture.
 
 mod goal;
 mod incident;
@@ -27,6 +28,7 @@ use hashslot_message::{English, Locale, Message};
 use hashslot_view::Milestones;
 
 use crate::actions::ActionLog;
+use crate::exhibit::OpenExhibit;
 use crate::experiment::TwinCache;
 use crate::reader::Reader;
 use crate::request::{CursorRequest, PlayRequest, RunRequest};
@@ -53,6 +55,8 @@ pub(crate) struct Workspace {
     /// The milestone index of each branch.
     pub milestones: Vec<Milestones>,
     pub twin: Box<TwinCache>,
+    /// The moment or the repair that the picture shows in place of the run of `player`.
+    pub exhibit: Option<Box<OpenExhibit>>,
     pub actions: ActionLog,
     /// Work from an earlier revision of the lesson, on tasks that are still ahead.
     pub pending: Pending,
@@ -79,6 +83,7 @@ impl Workspace {
             unseen_actions: 0,
             milestones: Vec::new(),
             twin: Box::default(),
+            exhibit: None,
             actions: ActionLog::default(),
             pending: Pending::new(),
             idle_until: None,
@@ -123,6 +128,10 @@ impl Workspace {
             return self.handle_served(&request, viewpoint);
         }
 
+        if let Some(response) = self.handle_in_exhibit(&request, viewpoint) {
+            return response;
+        }
+
         let past = self.past();
         let response = match self.player.activity() {
             Activity::Incident => return self.handle_in_incident(request, viewpoint),
@@ -165,6 +174,10 @@ impl Workspace {
         if let Some(attempt) = self.player.open_incident() {
             return self.view_of_incident(attempt, viewpoint);
         }
+        if let Some(shown) = self.view_of_exhibit(viewpoint) {
+            return shown;
+        }
+
         self.index_milestones();
         let mut shown = view_state::build(
             &self.player,

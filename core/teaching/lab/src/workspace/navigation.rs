@@ -1,6 +1,7 @@
 //! Navigation in time: moving the cursor through the simulated history, and extending the run.
 
 use hashslot_base::{Layers, SimDuration, Time};
+use hashslot_lesson::Refusal;
 use hashslot_message::message;
 use hashslot_sim::step::Port;
 use hashslot_view::{self as view, Direction, Filter};
@@ -20,6 +21,15 @@ impl Workspace {
         request: CursorRequest,
         viewpoint: &mut Viewpoint,
     ) -> LabResult {
+        self.move_by(request, viewpoint)?;
+        Ok(self.shown(viewpoint))
+    }
+
+    pub(crate) fn move_by(
+        &mut self,
+        request: CursorRequest,
+        viewpoint: &mut Viewpoint,
+    ) -> Result<(), Refusal> {
         match request {
             CursorRequest::Show => {}
             CursorRequest::Step { direction, filter } => self.step(direction, filter),
@@ -36,7 +46,7 @@ impl Workspace {
             }
             CursorRequest::ShowTraffic(traffic) => viewpoint.traffic = traffic,
         }
-        Ok(self.shown(viewpoint))
+        Ok(())
     }
 
     /// The layers that the author has chosen for the open block.

@@ -24,6 +24,11 @@ impl Workspace {
                 self.milestones.clear();
                 self.show_present();
             }
+            PlayRequest::Level(LevelRequest::Repair(cell)) => self.try_repair(*cell)?,
+            PlayRequest::Level(LevelRequest::Revisit(moment)) => self.player.revisit(*moment)?,
+            PlayRequest::Level(LevelRequest::Skip) if self.player.repairs().is_some() => {
+                self.player.skip_task()?;
+            }
             PlayRequest::Level(_) | PlayRequest::HoldTask | PlayRequest::ReleaseTask => {
                 return Err(refusal!("this cannot be asked of an open lesson"));
             }
@@ -84,11 +89,19 @@ impl Workspace {
             self.show_present();
         }
         self.player.seek_present();
+        let is_moment = self.player.is_at_moment();
         let result = self.player.answer(observation);
         if result.is_ok() {
             self.player.play_to_pause();
         }
         self.player.seek(self.cursor.at);
+
+        // A moment of the lesson's own run drops the branch of the experiment.
+        if is_moment && result.is_ok() {
+            self.milestones.truncate(self.player.session().branches().len());
+            self.show_present();
+            self.play_exhibit();
+        }
         result
     }
 
