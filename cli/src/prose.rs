@@ -8,6 +8,7 @@ use hashslot_core::base::is_cjk;
 use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Colour, Inline, Markdown, Node};
 use hashslot_lab::reading::FIGURE_TAG;
+use hashslot_lesson::format::Pointer;
 use textwrap::core::{Fragment, display_width};
 use textwrap::wrap_algorithms::wrap_first_fit;
 use textwrap::{Options, WordSplitter};
@@ -235,6 +236,10 @@ fn add_inlines(inlines: &[Inline], style: Style, terminal: &Terminal, words: &mu
             Inline::Emphasis(inner) => add_inlines(inner, Style::Emphasis, terminal, words),
             Inline::Strong(inner) => add_inlines(inner, Style::Strong, terminal, words),
             Inline::Struck(inner) => add_inlines(inner, Style::Dim, terminal, words),
+            // A terminal cannot light the thing that a marked phrase points at.
+            Inline::Link { to, inlines } if Pointer::of_link(to).is_some() => {
+                add_inlines(inlines, style, terminal, words);
+            }
             Inline::Link { to, inlines } => {
                 add_inlines(inlines, style, terminal, words);
                 match BuiltinLesson::linked(to) {

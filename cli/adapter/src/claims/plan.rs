@@ -182,6 +182,8 @@ fn report_of_part(part: &UnplayedPart) -> ClaimReport {
         PartKind::Figure => (ClaimKind::Figure, "Only the simulator plays a figure."),
         PartKind::WrongWay => (ClaimKind::WrongWay, "A replay plays only each task's solution."),
         PartKind::OtherWay => (ClaimKind::OtherWay, "A replay plays only each task's solution."),
+        PartKind::Repairs => (ClaimKind::Repairs, "Only the simulator plays repairs."),
+        PartKind::Moment => (ClaimKind::Moment, "A replay compares only the end of a run."),
     };
     let why = Some(why.to_owned());
     ClaimReport { why, ..ClaimReport::not_checked(part.line, kind, part.name.clone()) }

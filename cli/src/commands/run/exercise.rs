@@ -54,6 +54,11 @@ impl Play {
                 self.player.back_to_lesson();
                 self.screen.say("The goal begins again.")?;
             }
+            "again" if self.player.experiment().is_some() => {
+                self.player.restart_task();
+                self.draw_news()?;
+                self.screen.say("The task begins again.")?;
+            }
             "moves" if self.player.task().is_some() => {
                 let lines = self.player.all_moves().iter().map(Move::to_string).collect();
                 self.screen.show(&Item::Printed { lines })?;

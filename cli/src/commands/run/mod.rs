@@ -15,6 +15,7 @@ mod picture;
 mod play;
 mod questions;
 mod recorded;
+mod revisits;
 mod screen;
 mod tasks;
 mod workshop;

@@ -13,6 +13,10 @@ impl Play {
         let Some(terminal) = self.screen.window().filter(|_| self.why_hidden().is_none()) else {
             return Ok(());
         };
+        // A moment or a repair has drawn its own run.
+        if self.player.focus().is_some() {
+            return Ok(());
+        }
         // A question of redis-cli must stay the last line.
         let world = self.player.session().world();
         if world.is_asked_by_redis_cli() {

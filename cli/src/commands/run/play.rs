@@ -168,6 +168,9 @@ impl Play {
     }
 
     fn look(&mut self, look: &Look) -> Result<(), Failure> {
+        if let Some(moment) = &look.moment {
+            return self.moment(moment);
+        }
         for sight in &look.sights {
             let (sight, ask) = described(*sight);
             let lines = ask.map(|ask| inspect(self.player.session(), &ask)).unwrap_or_default();

@@ -23,6 +23,9 @@ impl Play {
         if let Some(challenge) = &task.challenge {
             return self.challenge(task, challenge);
         }
+        if let Some(repairs) = &task.repairs {
+            return self.repairs(task, repairs);
+        }
         if task.terminal.is_some() {
             return self.workshop_task(task);
         }
@@ -46,8 +49,7 @@ impl Play {
     /// Prints the line that stands for the second picture, after an experiment.
     fn show_outcome_on_redis(&mut self) -> Result<(), Failure> {
         let session = self.player.session();
-        let compares = self.player.is_after_experiment()
-            && self.player.experiment().is_some_and(|(_, it)| it.compares);
+        let compares = self.player.is_after_experiment() && self.player.compares_at_once();
         let Some(twin) = compares.then(|| Twin::of(session)).flatten() else { return Ok(()) };
 
         let line = Outcomes::of(session, &twin).line().english();

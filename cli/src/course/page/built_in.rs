@@ -91,8 +91,9 @@ impl Writer<'_> {
     fn segment(&self, unit: &BuiltinLesson) -> Markup {
         let level = unit.is_level().then(|| unit.number());
         let label = if level.is_some() { t!(self, "Level") } else { t!(self, "Chapter") };
+        let digit = path::starred().position(|id| id == unit.id);
         html! {
-            li data-key=(unit.id) data-level=[level] {
+            li data-key=(unit.id) data-level=[level] data-digit=[digit] {
                 a href=(address(unit.id)) title=(self.text(&unit.describe().title)) {
                     (label) " " span.course-state {}
                 }

@@ -38,6 +38,8 @@ pub enum ClaimKind {
     Figure,
     WrongWay,
     OtherWay,
+    Repairs,
+    Moment,
 }
 
 /// The verdict on a claim.
@@ -130,6 +132,8 @@ impl ClaimKind {
             ClaimKind::Figure => ("figure", "figures"),
             ClaimKind::WrongWay => ("`wrong:` way", "`wrong:` ways"),
             ClaimKind::OtherWay => ("other way to win", "other ways to win"),
+            ClaimKind::Repairs => ("table of repairs", "tables of repairs"),
+            ClaimKind::Moment => ("moment", "moments"),
         })
     }
 }
