@@ -5,7 +5,9 @@ use std::ops::Range;
 
 use hashslot_figure::LiveFigure;
 use hashslot_lab::reading::FIGURE_TAG;
-use hashslot_lesson::format::{Block, Inline, Lab, Markdown, Node, Predict, Quiz, WrittenMove};
+use hashslot_lesson::format::{
+    Block, Inline, Lab, Markdown, Node, Predict, Quiz, Repairs, WrittenMove,
+};
 use hashslot_lesson::run_steps as steps;
 
 use crate::anchors::Anchors;
@@ -34,6 +36,10 @@ pub enum Part<'a> {
     Quiz(&'a Quiz),
     /// A goal, the task of a level, or an incident, with the steps of its solution.
     Task(&'a Markdown, Vec<String>),
+    /// The picture of the moment that the `look` block with this index names.
+    Moment(usize),
+    /// A task with repairs, and their results.
+    Repairs(&'a Markdown, &'a Repairs),
     /// The question or task at which a page without solutions ends.
     Withheld(&'a Markdown),
 }
@@ -43,12 +49,12 @@ pub enum Part<'a> {
 /// A page without solutions ends at the first question, because any later text may answer it.
 pub fn outline(article: &Article, solutions: Solutions) -> Vec<Part<'_>> {
     let mut outline = Outline { article, parts: Vec::new(), anchors: Anchors::default(), steps: 0 };
-    for block in &article.lesson.blocks {
+    for (index, block) in article.lesson.blocks.iter().enumerate() {
         if let Some(question) = question(block).filter(|_| solutions == Solutions::Withheld) {
             outline.parts.push(Part::Withheld(question));
             break;
         }
-        outline.add_block(block);
+        outline.add_block(index, block);
     }
     let has_figures =
         outline.parts.iter().any(|part| matches!(part, Part::Figure(_) | Part::Live(_)));
@@ -78,7 +84,7 @@ struct Outline<'a> {
 }
 
 impl<'a> Outline<'a> {
-    fn add_block(&mut self, block: &'a Block) {
+    fn add_block(&mut self, index: usize, block: &'a Block) {
         let range = self.steps..self.steps + steps::of_block(block).len();
         self.steps = range.end;
         let lines = |moves: &[WrittenMove]| moves.iter().map(|it| it.what.to_string()).collect();
@@ -87,11 +93,15 @@ impl<'a> Outline<'a> {
             Block::Lab(lab) if self.article.has_fixed_run() => {
                 self.parts.push(Part::Steps(lab, range))
             }
+            Block::Look(_) if block.revisits() => self.parts.push(Part::Moment(index)),
             Block::Lab(_) | Block::Look(_) => {}
             Block::Predict(predict) => self.parts.push(Part::Prediction(predict, range)),
             Block::Quiz(quiz) => self.parts.push(Part::Quiz(quiz)),
             Block::Goal(goal) => self.parts.push(Part::Task(&goal.task, lines(&goal.moves))),
-            Block::Task(task) => self.parts.push(Part::Task(&task.text, lines(&task.moves))),
+            Block::Task(task) => self.parts.push(match &task.repairs {
+                Some(repairs) => Part::Repairs(&task.text, repairs),
+                None => Part::Task(&task.text, lines(&task.moves)),
+            }),
             Block::Incident(incident) => {
                 let solution = incident.solution.iter().map(|line| line.action.to_string());
                 self.parts.push(Part::Task(&incident.symptom, solution.collect()));

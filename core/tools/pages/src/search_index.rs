@@ -85,12 +85,16 @@ fn text_of(site: &Site, part: &Part) -> String {
         Part::Figure(figure) if !figure.steps.is_empty() => &figure.caption.nodes,
         Part::Prediction(predict, _) => &predict.ask.nodes,
         Part::Quiz(quiz) => &quiz.question.nodes,
-        Part::Task(text, _) | Part::Withheld(text) => &text.nodes,
+        Part::Task(text, _) | Part::Repairs(text, _) | Part::Withheld(text) => &text.nodes,
         Part::Causes(errors) => return (*errors).to_owned(),
         Part::Steps(lab, _) if !lab.is_setup() => {
             return lab.exchanges.iter().flat_map(step_and_errors).collect::<Vec<_>>().join(" ");
         }
-        Part::Heading { .. } | Part::Figure(_) | Part::Live(_) | Part::Steps(..) => &[],
+        Part::Heading { .. }
+        | Part::Figure(_)
+        | Part::Live(_)
+        | Part::Moment(_)
+        | Part::Steps(..) => &[],
     };
     plain_text::translated(site, nodes)
 }

@@ -2,6 +2,7 @@
 
 mod block;
 pub mod live;
+mod moments;
 mod run;
 
 use std::ops::Range;
@@ -11,6 +12,7 @@ use hashslot_lesson::format::{Inline, Markdown, Node};
 
 use crate::{Article, Recording};
 pub use block::mistakes;
+pub use moments::{MomentRun, ShownMoment};
 pub use run::Run;
 
 /// A longer step is not quoted in a caption. In characters.

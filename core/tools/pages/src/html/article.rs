@@ -7,12 +7,12 @@ use hashslot_figure::LiveFigure;
 use maud::{Markup, html};
 
 use super::causes::causes;
-use super::figure::figure;
+use super::figure::{figure, moment};
 use super::live_figure::Rendered;
 use super::transcript::transcript;
 use super::{ROOT, frame, prose, questions};
 use crate::anchors::successors;
-use crate::figure::{Figure, Run};
+use crate::figure::{Figure, MomentRun, Run};
 use crate::outline::{Part, outline};
 use crate::{Article, File, Page, Site};
 
@@ -30,6 +30,7 @@ pub fn article(site: &Site, article: &Article) -> Vec<File> {
         site,
         article,
         run: Run::new(lesson),
+        moments: MomentRun::new(lesson),
         figures: Vec::new(),
         live_figures: Vec::new(),
         aliases,
@@ -88,6 +89,7 @@ struct Writer<'a> {
     article: &'a Article,
     /// The run of the article's own lesson.
     run: Run<'a>,
+    moments: MomentRun<'a>,
     /// The pages of the figures so far.
     figures: Vec<File>,
     /// The pages of the live figures, which have names instead of numbers.
@@ -135,6 +137,10 @@ impl Writer<'_> {
             }
             Part::Quiz(quiz) => questions::quiz(site, quiz),
             Part::Task(text, solution) => questions::task(site, text, solution),
+            Part::Repairs(text, repairs) => questions::repairs(site, text, repairs),
+            Part::Moment(block) => {
+                self.moments.play_to(*block).and_then(|it| moment(site, &it)).unwrap_or_default()
+            }
             Part::Withheld(question) => questions::withheld(site, question, &lab_url(self.article)),
             Part::Live(figure) => self.live_figure(figure).unwrap_or_default(),
             Part::Figure(shown) => self.figure(shown).unwrap_or_default(),

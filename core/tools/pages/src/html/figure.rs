@@ -9,13 +9,15 @@ use maud::{Markup, PreEscaped, html};
 use super::prose::phrase;
 use super::transcript::transcript;
 use super::{ROOT, frame};
-use crate::figure::{Figure, Run};
+use crate::figure::{Figure, Run, ShownMoment};
 use crate::recording::Agreement;
 use crate::{Article, File, Page, Recording, Site, plain_text};
 
 /// The sizes at which the stage is laid out. A wide picture would be unreadable on a phone.
 const WIDE: Size = Size { width: 1020.0, height: 590.0 };
 const NARROW: Size = Size { width: 360.0, height: 560.0 };
+const MOMENT: Size = Size { width: 900.0, height: 480.0 };
+const NARROW_MOMENT: Size = Size { width: 360.0, height: 380.0 };
 
 /// Renders figure `number` of the page of `article`, and a page with the figure alone. `run` is
 /// that of the figure's source, and must not have passed its moment.
@@ -71,6 +73,21 @@ pub fn figure(
     };
     let head = html! { meta name="robots" content="noindex"; };
     Some((in_page, (alone, frame::document(site, title, &head, &body).into())))
+}
+
+/// Renders the picture of a named moment. The paragraph below it is its caption.
+pub fn moment(site: &Site, moment: &ShownMoment) -> Option<Markup> {
+    let locale = site.translation();
+    let (wide, narrow) = (moment.draw(MOMENT, locale)?, moment.draw(NARROW_MOMENT, locale)?);
+    Some(html! {
+        figure.moment {
+            figcaption { .caption { (moment.side()?.render(locale)) } }
+            .canvas {
+                .wide { (PreEscaped(&wide.svg)) }
+                .narrow { (PreEscaped(&narrow.svg)) }
+            }
+        }
+    })
 }
 
 /// Returns the picture, and its description in paragraphs.

@@ -2,7 +2,7 @@
 
 use hashslot_lab::BuiltinLesson;
 use hashslot_lab::reading::{Collection, PageId};
-use hashslot_lesson::format::{Inline, Markdown, Node};
+use hashslot_lesson::format::{Inline, Markdown, Node, Pointer};
 use maud::{Markup, html};
 
 use super::ROOT;
@@ -107,6 +107,9 @@ fn inline(site: &Site, part: &Inline) -> Markup {
         Inline::Emphasis(parts) => html! { em { (inlines(site, parts)) } },
         Inline::Strong(parts) => html! { strong { (inlines(site, parts)) } },
         Inline::Struck(parts) => html! { s { (inlines(site, parts)) } },
+        Inline::Link { to, inlines: parts } if Pointer::of_link(to).is_some() => {
+            html! { span.pointer { (link(to, inlines(site, parts))) } }
+        }
         Inline::Link { to, inlines: parts } => link(to, inlines(site, parts)),
         Inline::Image { from, about } if from.starts_with("data:image/") => {
             html! { img src=(from) alt=(about); }

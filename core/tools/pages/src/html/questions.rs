@@ -1,7 +1,7 @@
 //! The predictions, quizzes and tasks of a lesson, to read. An answer is folded, so that the reader
 //! can think first.
 
-use hashslot_lesson::format::{Markdown, Predict, Quiz};
+use hashslot_lesson::format::{Markdown, Predict, Quiz, Repairs};
 use maud::{Markup, html};
 
 use super::prose::{blocks, phrase};
@@ -31,6 +31,29 @@ pub fn quiz(site: &Site, quiz: &Quiz) -> Markup {
 pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Markup {
     let rest = html! {
         details { summary { (t!(site, "Show a solution")) } (commands(site, solution)) }
+    };
+    card(site, &t!(site, "Task"), text, &rest)
+}
+
+/// A task with repairs. Each unfolds to its results.
+pub fn repairs(site: &Site, text: &Markdown, repairs: &Repairs) -> Markup {
+    let rest = html! {
+        @for repair in &repairs.options {
+            details {
+                summary { (phrase(site, &repair.label)) }
+                @for (fault, expected) in repairs.faults.iter().zip(&repair.expected) {
+                    p {
+                        b { (phrase(site, &fault.label)) " " }
+                        @if expected.holds {
+                            b { (t!(site, "\u{2713} holds")) }
+                        } @else {
+                            b { (t!(site, "\u{2717} fails")) }
+                        }
+                        br; (phrase(site, &expected.reason))
+                    }
+                }
+            }
+        }
     };
     card(site, &t!(site, "Task"), text, &rest)
 }
