@@ -31,13 +31,13 @@ function showStars() {
   const shared = location.hash.match(/^#stars=([0-3]+)$/)?.[1];
   document.querySelector(".view-path").classList.toggle("is-shared", Boolean(shared));
 
-  // A link has one digit for each level, in the order of their numbers.
-  const levels = units.filter((unit) => unit.dataset.level);
+  // A link has one digit for each unit with a challenge. An older link has only the levels.
+  const starred = units.filter(({ dataset }) => Number(dataset.digit) < (shared?.length ?? 0));
   const starsOf = ({ dataset }) => {
-    const digit = shared ? shared[dataset.level - 1] : read(`stars ${dataset.key}`);
+    const digit = shared ? shared[dataset.digit] : read(`stars ${dataset.key}`);
     return Number(digit?.match(/^[0-3]$/) ?? 0);
   };
-  for (const unit of shared ? levels : units.filter(starsOf)) {
+  for (const unit of shared ? starred : units.filter(starsOf)) {
     const stars = starsOf(unit);
     const row = Object.assign(document.createElement("span"), { className: "star-row" });
     row.setAttribute("role", "img");
@@ -49,8 +49,8 @@ function showStars() {
 
   const note = Object.assign(document.createElement("p"), { id: "shared-stars" });
   note.textContent = t("Somebody shared this result: {stars} of {total} stars.", {
-    stars: levels.reduce((sum, level) => sum + starsOf(level), 0),
-    total: STARS * levels.length,
+    stars: starred.reduce((sum, unit) => sum + starsOf(unit), 0),
+    total: STARS * starred.length,
   });
   document.querySelector(".path").before(note);
 }

@@ -15,7 +15,7 @@ use super::dialogs::share::Share;
 use super::header::Header;
 use crate::browser::locale::t;
 use crate::lab::course::{self, Entry};
-use crate::lab::model::{Activity, Aliases, Editor, Model, PageMode, Sheet, UiError};
+use crate::lab::model::{Activity, Aliases, Editor, Figures, Model, PageMode, Sheet, UiError};
 use crate::lab::progress::earned_stars;
 use crate::lab::worlds::Worlds;
 use crate::screens::doctor::{DoctorColumn, ShareDiagnosis};
@@ -26,6 +26,7 @@ use crate::screens::sandbox::{FormSheet, SandboxColumn};
 use crate::screens::served::ServedColumn;
 use crate::screens::unit::{Finale, UnitColumn};
 use crate::widgets::dock::Dock;
+use crate::widgets::prose::Figure;
 use crate::widgets::stage::{self, ExperimentPanel, SequencePanel, StagePanel, cover, duration};
 use crate::widgets::status_line::StatusLine;
 use crate::widgets::timeline::Timeline;
@@ -101,6 +102,13 @@ impl Layout<'_> {
         self.has_one_column && model.is_in_unit() && model.tab().is_none() && model.turn().is_none()
     }
 
+    /// The state of the live figures, if they take the stage. In one column they stand in the text.
+    fn figures(&self) -> Option<&Figures> {
+        let model = self.model;
+        let has_stage = !self.has_one_column && model.is_in_unit() && model.turn().is_none();
+        has_stage.then_some(&model.figures)
+    }
+
     /// Renders all panels except for the terminals.
     pub fn panels(&self) -> Html {
         let model = self.model;
@@ -128,6 +136,10 @@ impl Layout<'_> {
     /// Renders the stage, its caption, and the controls for time.
     fn picture(&self) -> Html {
         let model = self.model;
+        if let Some(block) = self.figures().and_then(|figures| figures.staged.clone()) {
+            return html! { <div class="stage figure-stage"><Figure {block} /></div> };
+        }
+
         let is_watched = model.revealed().is_some_and(|it| it.is_held || it.is_trying);
         html! {
             <>
@@ -200,6 +212,7 @@ impl Layout<'_> {
                 has_acted={model.actions > 0} picked={model.picked} trouble={model.error.clone()}
                 intro={self.intro.clone()} is_terminal_open={model.panels.is_terminal_open}
                 can_replay={model.mode.is_learning() && !model.panels.is_presenting}
+                figures={self.figures().cloned()}
                 picture={self.is_picture_in_text().then(|| self.picture())} />
         }
     }

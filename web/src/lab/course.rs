@@ -146,10 +146,9 @@ pub fn first_level() -> &'static str {
     BuiltinLesson::all().find(|builtin| builtin.is_level()).expect("levels are built in").id
 }
 
-/// The levels of the path, in the order of their numbers.
-pub fn levels(course: &[Entry]) -> impl Iterator<Item = &Entry> {
-    let levels = BuiltinLesson::all().filter(|builtin| builtin.is_level());
-    levels.filter_map(|level| part(course, Part::Path).find(|entry| entry.key == level.id))
+/// The units of the path that award stars, in the order of a shared link.
+pub fn starred(course: &[Entry]) -> impl Iterator<Item = &Entry> {
+    path::starred().filter_map(|id| part(course, Part::Path).find(|entry| entry.key == id))
 }
 
 /// The question of the unit `key` with its number, if `course` has the path and the unit is on it.

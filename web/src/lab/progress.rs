@@ -31,7 +31,8 @@ pub fn use_progress(model: &UseReducerHandle<Model>, client: &LabClient) {
         let chosen = level.and_then(|level| Some(level.challenge.as_ref()?.chosen.clone()));
         // A line for the shell can change a file, and nothing else.
         let lines = level.map(|it| it.actions).or(shown.sandbox.as_ref().map(|it| it.edits));
-        let position = (lesson.block, lesson.ask.clone(), lesson.done.len(), chosen, lines);
+        let played = (chosen, lines, shown.repairs.clone());
+        let position = (lesson.block, lesson.ask.clone(), lesson.done.len(), played);
         let incident = shown.incident.as_ref();
         let is_done = incident.map_or(lesson.ask == RunnerRequest::Done, |state| state.is_solved());
         let setup = model.lesson.as_deref();

@@ -4,6 +4,8 @@ use hashslot_base::SimDuration;
 use hashslot_diagnosis::report::{Diagnosis, RunWithout};
 use hashslot_lab::authoring::AuthorRequest;
 use hashslot_lab::menu::OPEN_SHOP;
+use hashslot_lab::task::LevelRequest;
+use hashslot_lesson::task::ChallengeRequest;
 
 use super::client::LabClient;
 use super::model::{Action, Explanation};
@@ -54,6 +56,18 @@ impl LabClient {
         self.dispatch(Action::CloseLesson);
         self.play(open);
         self.play(RequestKind::Do { line: OPEN_SHOP.to_owned() });
+    }
+
+    /// Leaves the result of an exercise, and any figure, for the lesson's own run.
+    pub fn leave_result(&self) {
+        self.dispatch(Action::StageFigure(None));
+        self.look(RequestKind::BackToLesson);
+    }
+
+    /// Leaves the result of an exercise, and begins the challenge.
+    pub fn leave_for_challenge(&self) {
+        self.fetch(RequestKind::BackToLesson, drop);
+        self.act(RequestKind::Level(LevelRequest::Challenge(ChallengeRequest::Begin)));
     }
 
     /// Returns to the learner's run, sends `start`, and plays from there.

@@ -1,4 +1,4 @@
-//! The stars of the levels: their signs, and the user's best of each level.
+//! The stars of the challenges: their signs, and the user's best in each unit.
 
 use yew::prelude::*;
 
@@ -41,12 +41,12 @@ fn sum(levels: &[u8]) -> usize {
     levels.iter().copied().map(usize::from).sum()
 }
 
-/// The best stars of each level. Those `earned` in the `open` one may not be stored yet.
-pub fn of_levels<'a>(
-    levels: impl Iterator<Item = &'a Entry>,
+/// The best stars of each unit. Those `earned` in the `open` one may not be stored yet.
+pub fn of_units<'a>(
+    units: impl Iterator<Item = &'a Entry>,
     open: &str,
     earned: Option<u8>,
 ) -> Vec<u8> {
-    let now = |level: &Entry| earned.filter(|_| level.key == open).unwrap_or(0);
-    levels.map(|level| storage::stars(&level.key).max(now(level)).min(STARS)).collect()
+    let now = |unit: &Entry| earned.filter(|_| unit.key == open).unwrap_or(0);
+    units.map(|unit| storage::stars(&unit.key).max(now(unit)).min(STARS)).collect()
 }

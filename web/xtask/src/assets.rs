@@ -19,6 +19,7 @@ const LAB_STYLES: &[&str] = &[
     "console",
     "exercise",
     "unit",
+    "revisit",
     "note",
     "served",
     "stage",

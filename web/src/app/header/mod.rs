@@ -66,14 +66,16 @@ pub fn Header(props: &Props) -> Html {
     let is_further =
         |entry: &Entry| entry.key == open && matches!(entry.part, Part::Lesson | Part::Incident);
     let course = if props.course.iter().any(is_further) { lesson_list() } else { path_page() };
-    let bar = lesson.zip(props.block).map(|(lesson, block)| match question.filter(|_| is_level) {
-        Some((_, question)) => {
+    let bar = lesson.zip(props.block).map(|(lesson, block)| match question {
+        Some((_, question)) if is_level => {
             let is_over = lesson.challenge().is_none() && block >= lesson.blocks.len();
-            let stars = stars::of_levels(course::levels(&props.course), open, props.stars);
-            level_progress(question, open, is_over || props.stars.is_some(), &stars)
+            level_progress(question, open, is_over || props.stars.is_some())
         }
-        None => progress(lesson, block),
+        _ => progress(lesson, block, question.map_or(&[], |(_, it)| it.units), open),
     });
+    let stars =
+        question.map(|_| stars::of_units(course::starred(&props.course), open, props.stars));
+    let stars = stars.filter(|all| all.iter().any(|&count| count > 0));
 
     let is_sandbox = props.open.as_deref() == Some(SANDBOX_KEY) && props.mode != PageMode::Served;
     let is_writing = matches!(props.mode, PageMode::Editor { editor: Editor::Draft(_), .. });
@@ -102,7 +104,7 @@ pub fn Header(props: &Props) -> Html {
                 }
                 <span class="lesson-title">{ title }</span>
             </p>
-            <div class="progress-bar">{ for bar }</div>
+            <div class="progress-bar">{ for bar }{ for stars.as_deref().map(stars::total) }</div>
             if is_in_class { <ClassTools /> }
             if is_writing {
                 <a class="to-drafts" href={Route::Editor.href()}>{ t!("Your drafts") }</a>
@@ -130,25 +132,25 @@ pub fn Header(props: &Props) -> Html {
     }
 }
 
-/// Renders one segment for each unit of the question, and the sum of the `stars` of all levels.
-/// `is_over` covers the `open` level until its result is stored.
-fn level_progress(question: &Question, open: &str, is_over: bool, stars: &[u8]) -> Html {
+/// Renders one segment for each unit of the question. `is_over` covers the `open` level until its
+/// result is stored.
+fn level_progress(question: &Question, open: &str, is_over: bool) -> Html {
     let is_done = |id: &str| (id == open && is_over) || is_finished(id);
     let done = question.units.iter().filter(|id| is_done(id)).count();
     let label = t!("{done} of {total} parts done", done, total = question.units.len());
     html! {
-        <>
-            <span class="part" role="img" aria-label={label}>
-                { for question.units.iter().map(|&id| segment(is_done(id), id == open)) }
-            </span>
-            if stars.iter().any(|&count| count > 0) { { stars::total(stars) } }
-        </>
+        <span class="part" role="img" aria-label={label}>
+            { for question.units.iter().map(|&id| segment(is_done(id), id == open)) }
+        </span>
     }
 }
 
 /// Renders the progress bar: one segment per section, or per interactive block if the lesson has no
-/// sections.
-fn progress(lesson: &Lesson, block: usize) -> Html {
+/// sections. The other `units` of its question keep their segments, around those of the `open` one.
+fn progress(lesson: &Lesson, block: usize, units: &[&str], open: &str) -> Html {
+    let (before, after) = units.split_at(units.iter().position(|&id| id == open).unwrap_or(0));
+    let other = |id: &&str| segment(is_finished(id), false);
+
     let has_sections = lesson.blocks.iter().map(headings).sum::<usize>() > 1;
     let parts =
         |block: &Block| if has_sections { headings(block) } else { usize::from(!block.is_text()) };
@@ -161,7 +163,9 @@ fn progress(lesson: &Lesson, block: usize) -> Html {
         if total > 1 {
             <span class="part" role="img"
                 aria-label={t!("Part {number} of {total}", number = here.max(1), total)}>
+                { for before.iter().map(other) }
                 { for (1..=total).map(|part| segment(part < here || is_over, part == here)) }
+                { for after.iter().skip(1).map(other) }
             </span>
         }
     }

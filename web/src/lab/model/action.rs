@@ -67,4 +67,6 @@ pub enum Action {
     Pick(usize),
     /// Closes the topmost panel.
     Escape,
+    /// Puts the live figure with these contents on the stage, or with `None` the cluster.
+    StageFigure(Option<AttrValue>),
 }

@@ -5,6 +5,7 @@
 
 mod action;
 mod aliases;
+mod figures;
 mod mode;
 mod panels;
 mod reducer;
@@ -25,6 +26,7 @@ use super::worlds::World;
 use super::{Lesson, LessonInfo, Pause, Reason, Redirected, RunnerRequest, ViewState};
 pub use action::Action;
 pub use aliases::Aliases;
+pub use figures::{DueFigure, Figures};
 pub use hashslot_lab::menu::{Form, current_goal, current_task, open_incident};
 pub use mode::{Activity, PageMode};
 pub use panels::{ClassSheet, Panels, Sheet, Tab};
@@ -71,6 +73,7 @@ pub struct Model {
     pub forming: Option<AttrValue>,
     pub connection: ConnectionStatus,
     pub panels: Panels,
+    pub figures: Figures,
     /// The number of the user's actions in this lesson.
     pub actions: u32,
 }

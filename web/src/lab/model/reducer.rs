@@ -6,8 +6,8 @@ use hashslot_lab::task::WorkshopState;
 use yew::prelude::*;
 
 use super::{
-    Action, Activity, Arrival, ConnectionStatus, Explanation, Model, Pace, PageMode, Panels,
-    Playback, Sheet, Tab, TerminalInput, TerminalQueue, UiError,
+    Action, Activity, Arrival, ConnectionStatus, Explanation, Figures, Model, Pace, PageMode,
+    Panels, Playback, Sheet, Tab, TerminalInput, TerminalQueue, UiError,
 };
 use crate::browser::locale::{render, t};
 use crate::lab::polling::live_status;
@@ -44,6 +44,7 @@ impl Reducible for Model {
                 model.picked = None;
                 model.taken = None;
                 model.actions += 1;
+                model.figures.staged.take_if(|_| !is_at_quiz_verdict(&answer));
                 model.hold = model.hold.or_else(|| model.hold_for(&answer));
                 let refusal = match &answer {
                     ResponseKind::Played { shown, .. } => shown.refusal.clone(),
@@ -118,6 +119,7 @@ impl Reducible for Model {
             Action::Highlight(sights) => model.panels.ringed = Rc::new(sights),
             Action::ShowLayers(layers) => model.layers = Some(layers),
             Action::Pick(option) => model.picked = Some(option),
+            Action::StageFigure(figure) => model.figures.stage(figure),
             Action::Escape => model.panels.close_one(),
         }
         Rc::new(model)
@@ -205,6 +207,7 @@ impl Model {
                 }
                 self.why = None;
                 self.hold = None;
+                self.figures = Figures::default();
                 self.taken = None;
                 self.motion = Playback::Paused;
                 self.arrival = Arrival::Anew;
@@ -366,6 +369,12 @@ impl Model {
             self.motion = Playback::Starting;
         }
     }
+}
+
+/// Whether the learner has just answered a quiz, which may be about the figure on the stage.
+fn is_at_quiz_verdict(answer: &ResponseKind) -> bool {
+    let ResponseKind::Shown(shown) = answer else { return false };
+    matches!(shown.lesson.ask, RunnerRequest::QuizVerdict { .. })
 }
 
 /// The status message after a long time in which nothing but heartbeats happened.

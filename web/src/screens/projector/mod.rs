@@ -135,6 +135,7 @@ pub fn Projector(Props { lesson, shown, turn, next }: &Props) -> Html {
             </header>
             if has_slide {
                 <Slide key={turn.index} lesson={lesson.clone()} state={shown.lesson.clone()}
+                    repairs={shown.repairs.clone()} needs_stage={shown.exhibit.is_some()}
                     content={turn.content.clone()} next={next.clone()} />
             }
         </>

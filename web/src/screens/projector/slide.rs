@@ -1,12 +1,15 @@
 //! The text of a turn: below the stage if it is short, or else in its place.
 
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use gloo::events::EventListener;
 use gloo::utils::window;
 use hashslot_lab::presentation::{Asking, Content};
 use hashslot_lab::reading::FIGURE_TAG;
-use hashslot_lesson::format::{Block, Lab, Node, Task};
+use hashslot_lesson::format::{Block, Lab, Node, Repair, Repairs, Task};
+use hashslot_lesson::revisit::{Cell, Results};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -17,8 +20,9 @@ use crate::lab::{Lesson, LessonState};
 use crate::screens::class::Poll;
 use crate::widgets::console::transcript::transcript;
 use crate::widgets::exercise::moves::words;
+use crate::widgets::exercise::repair::{outcome, sign};
 use crate::widgets::exercise::solution::solution;
-use crate::widgets::prose::prose;
+use crate::widgets::prose::{inline_md, prose};
 
 /// The values of `data-fit`. 0 is the caption's place, and the others have ever smaller type.
 const FIT_MAX: u8 = 6;
@@ -27,12 +31,16 @@ const FIT_MAX: u8 = 6;
 pub struct Props {
     pub lesson: Arc<Lesson>,
     pub state: Arc<LessonState>,
+    pub repairs: BTreeMap<usize, Results>,
+    /// Whether the text is about a moment or a repair, whose picture it must not cover.
+    pub needs_stage: bool,
     pub content: Content,
     pub next: Option<Entry>,
 }
 
 #[component]
-pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
+pub fn Slide(props: &Props) -> Html {
+    let Props { lesson, state, content, next, .. } = props;
     let client = use_lab_client();
     let root = use_node_ref();
     let is_whole = match content {
@@ -40,7 +48,8 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
         Content::Text(text) => text.nodes.iter().any(is_figure),
         _ => matches!(content, Content::Question { .. } | Content::End),
     };
-    use_fit(&root, is_whole.into());
+    let is_beside = props.needs_stage && !is_whole;
+    use_fit(&root, if is_beside { 0..=0 } else { is_whole.into()..=FIT_MAX });
 
     let task = |text| html! { <><span class="kind">{ t!("Task") }</span>{ prose(text) }</> };
     let (class, body) = match (content, block_of(content).map(|block| &lesson.blocks[block])) {
@@ -62,15 +71,28 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
             ("asked", poll)
         }
         (Content::Task { .. }, Some(Block::Goal(goal))) => ("task", task(&goal.task)),
-        (Content::Task { .. }, Some(Block::Task(level))) => ("task", task(&level.text)),
+        (Content::Task { .. }, Some(Block::Task(level))) => (
+            "task",
+            html! { <>{ task(&level.text) }{ for level.repairs.as_ref().map(options) }</> },
+        ),
+        (&Content::Repair(cell), Some(Block::Task(task))) => {
+            let table = task.repairs.as_ref().zip(props.repairs.get(&cell.block));
+            (
+                "task",
+                table
+                    .map(|(repairs, results)| result(repairs, results, cell))
+                    .into_iter()
+                    .collect(),
+            )
+        }
         (Content::Solution { .. }, Some(Block::Goal(goal))) => ("replies", solution(goal)),
         (Content::Solution { .. }, Some(Block::Task(task))) => ("task", moves(task)),
         _ => ("end", end(lesson, next.as_ref())),
     };
 
     html! {
-        <main class={classes!("slide", class)} ref={root} lang={lesson.front.lang.clone()}
-            aria-live="polite" tabindex="0">
+        <main class={classes!("slide", class, is_beside.then_some("beside"))} ref={root}
+            lang={lesson.front.lang.clone()} aria-live="polite" tabindex="0">
             <div>{ body }</div>
         </main>
     }
@@ -78,6 +100,24 @@ pub fn Slide(Props { lesson, state, content, next }: &Props) -> Html {
 
 fn is_figure(node: &Node) -> bool {
     matches!(node, Node::Code { language, .. } if language == FIGURE_TAG)
+}
+
+/// Renders the repairs among which the room can choose.
+fn options(repairs: &Repairs) -> Html {
+    let option = |repair: &Repair| html! { <li>{ inline_md(&repair.label) }</li> };
+    html! { <ol class="options">{ for repairs.options.iter().map(option) }</ol> }
+}
+
+fn result(repairs: &Repairs, results: &Results, cell: Cell) -> Html {
+    html! {
+        <>
+            <p><b>
+                { inline_md(&repairs.faults[cell.fault].label) }{ " " }
+                { results.holds.get(&cell).copied().map(sign) }
+            </b></p>
+            { outcome(repairs, results, cell) }
+        </>
+    }
 }
 
 /// Renders the solution of a task in one line.
@@ -95,6 +135,7 @@ fn block_of(content: &Content) -> Option<usize> {
         | Content::Commands { block }
         | Content::Task { block }
         | Content::Solution { block } => Some(*block),
+        Content::Repair(cell) => Some(cell.block),
         Content::Text(_) | Content::Moment { .. } | Content::End => None,
     }
 }
@@ -123,20 +164,20 @@ fn end(lesson: &Lesson, next: Option<&Entry>) -> Html {
     }
 }
 
-/// Hook: gives the slide the first value of `data-fit`, from `first` on, with which it fits.
+/// Hook: gives the slide the first of these values of `data-fit` with which it fits.
 #[hook]
-fn use_fit(root: &NodeRef, first: u8) {
+fn use_fit(root: &NodeRef, steps: RangeInclusive<u8>) {
     let root = root.clone();
     use_effect(move || {
-        let fit = move || root.cast::<HtmlElement>().iter().for_each(|slide| fit(slide, first));
+        let fit = move || root.cast::<HtmlElement>().iter().for_each(|slide| fit(slide, &steps));
         fit();
         let listener = EventListener::new(&window(), "resize", move |_| fit());
         move || drop(listener)
     });
 }
 
-fn fit(slide: &HtmlElement, first: u8) {
-    for step in first..=FIT_MAX {
+fn fit(slide: &HtmlElement, steps: &RangeInclusive<u8>) {
+    for step in steps.clone() {
         // The name is a valid one.
         slide.set_attribute("data-fit", &step.to_string()).ok();
         if slide.scroll_height() <= slide.client_height() + 1 {

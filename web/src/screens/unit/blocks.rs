@@ -9,6 +9,9 @@ use super::challenge::ChallengeBlock;
 use super::exercise::ExerciseCard;
 use super::guess::Guess;
 use super::look::LookBlock;
+use super::moment::{self, MomentText, Pictured};
+use super::next_action::Next;
+use super::repairs::RepairsCard;
 use super::{ColumnProps, Unit, finished};
 use crate::lab::client::use_lab_client;
 use crate::lab::reveal::{Revealed, must_return};
@@ -21,36 +24,50 @@ use crate::widgets::exercise::quiz::QuizBlock;
 use crate::widgets::prose::Prose;
 
 /// Renders the blocks, with the picture among them if it stands in the text.
-pub fn view(props: &ColumnProps, is_printing: bool) -> Html {
+pub fn view(props: &ColumnProps, next: Option<&Next>, is_printing: bool) -> Html {
     let ColumnProps { unit, shown, revealed, .. } = props;
     let blocks = &unit.lesson.blocks;
-    let indices = shown_blocks(&unit.lesson, shown, &revealed.state, is_printing);
+    let pictured = shown.exhibit.as_ref().map(Pictured::of);
+
+    // The text stops at a figure, and the open block waits until the figure has left the stage.
+    let mut indices = shown_blocks(&unit.lesson, shown, &revealed.state, is_printing);
+    let figure = if let Some(Next::Figure(figure)) = next { Some(figure.place) } else { None };
+    indices.retain(|&index| figure.is_none_or(|(block, _)| index <= block));
+    indices.retain(|&index| next != Some(&Next::LeaveFigure) || index != revealed.state.block);
 
     let block = |&index: &usize| {
         // Only these follow every frame. The others are rendered again when the lesson moves on.
         let is_live = match &blocks[index] {
-            Block::Task(task) => index == revealed.state.block || task.challenge.is_some(),
+            Block::Task(task) => {
+                index == revealed.state.block || task.challenge.is_some() || task.repairs.is_some()
+            }
             Block::Goal(_) => index == revealed.state.block,
             Block::Incident(_) => true,
             _ => false,
         };
+        let last_node = figure.filter(|(block, _)| *block == index).map(|(_, node)| node);
         html! {
             <BlockView key={index} unit={unit.clone()} {index} revealed={revealed.clone()}
-                shown={is_live.then(|| shown.clone())} picked={props.picked} />
+                shown={is_live.then(|| shown.clone())} picked={props.picked} {pictured}
+                {last_node} />
         }
     };
     let mut rows: Vec<Html> = indices.iter().map(block).collect();
 
     // The picture stands above the open exercise, where it stays in view. Without one, it stands
-    // above the text that explains it.
+    // above the text that explains it, and stays in view too if that text is about an experiment.
     if let Some(picture) = props.picture.clone() {
         let last = indices.iter().rposition(|&index| !blocks[index].is_text()).unwrap_or(0);
         let is_at_end = last + 1 == indices.len();
         let is_read = shown.incident.as_ref().is_some_and(|incident| !incident.is_open());
         // Between the picture and the terminal, only the short card of a task would fit.
         let is_crowded = props.is_terminal_open && shown.level.is_none();
-        let class = classes!("in-text", (is_at_end && !is_read && !is_crowded).then_some("pinned"));
+        let is_pinned = (is_at_end || shown.experiment.is_some()) && !is_read && !is_crowded;
+        let class = classes!("in-text", is_pinned.then_some("pinned"));
+
         let place = if is_at_end { last } else { (last + 1).min(rows.len()) };
+        let read = pictured.and_then(|it| indices.iter().position(|&index| index == it.row()));
+        let place = read.map_or(place, |read| read.min(place));
         rows.insert(place, html! { <div key="picture" {class}>{ picture }</div> });
     }
     rows.into_iter().collect()
@@ -100,6 +117,9 @@ struct Props {
     /// The displayed state, for a block that follows it.
     shown: Option<Rc<ViewState>>,
     picked: Option<usize>,
+    pictured: Option<Pictured>,
+    /// The last node to show of a prose block, if the text stops within it.
+    last_node: Option<usize>,
 }
 
 #[component]
@@ -126,7 +146,17 @@ fn BlockView(props: &Props) -> Html {
 
     let block = &lesson.blocks[index];
     let content = match (block, props.shown.clone()) {
-        (Block::Prose(prose), _) => html! { <Prose text={prose.text.clone()} /> },
+        (Block::Prose(prose), _) => {
+            let mut text = prose.text.clone();
+            text.nodes.truncate(props.last_node.map_or(usize::MAX, |last| last + 1));
+            match moment::look_of(lesson, index) {
+                Some(look) => html! {
+                    <MomentText {text} {look} pictured={props.pictured}
+                        neighbours={moment::neighbours(lesson, look, state.block)} />
+                },
+                None => html! { <Prose {text} /> },
+            }
+        }
         (Block::Look(look), _) => html! { <LookBlock look={look.clone()} /> },
         (Block::Lab(lab), _) => transcript(lab, &state.done, is_here && revealed.is_held),
 
@@ -147,9 +177,12 @@ fn BlockView(props: &Props) -> Html {
         (Block::Task(task), Some(shown)) if task.challenge.is_some() => html! {
             <ChallengeBlock unit={unit.clone()} {shown} />
         },
+        (Block::Task(task), Some(shown)) if task.repairs.is_some() => html! {
+            <RepairsCard lesson={lesson.clone()} {index} {shown} {verdict} />
+        },
         (Block::Task(_), Some(shown)) => card(shown),
         (Block::Goal(_), Some(shown)) if is_current && verdict.is_none() => card(shown),
-        (Block::Task(task), None) => finished::line(&task.text, verdict.as_ref()),
+        (Block::Task(task), None) => finished::task(task, verdict.as_ref()),
         (Block::Goal(goal), _) => finished::goal(lesson, index, goal, verdict, is_current, &on_do),
 
         (Block::Incident(_), shown) => html! {

@@ -57,11 +57,12 @@ pub fn ExerciseCard(&Props { ref lesson, index, ref shown, is_trying }: &Props) 
                 if let Some(task) = task.filter(|task| task.terminal.is_none()) {
                     <Controls task={task.clone()} shown={shown.clone()} />
                 }
+                { button_row(&buttons, &exercise, &lesson.blocks[index], shown, index) }
+                // Advice comes last, so that it moves no button under the pointer.
                 { buttons.advice(&exercise) }
                 if shown.workshop().is_some_and(|state| state.offers_rebuild) {
                     { rebuild_offer(&buttons) }
                 }
-                { button_row(&buttons, &exercise, &lesson.blocks[index], shown, index) }
             </section>
             <SkipTour lesson={lesson.clone()} />
         </>
@@ -131,6 +132,12 @@ fn button_row(
     let skip = skip.enabled(index == shown.lesson.block);
     let undo = buttons.undo(shown.lesson.can_undo);
 
+    // A dead end in an experiment can lie several moves back.
+    let is_experiment = matches!(block, Block::Task(task) if task.experiment.is_some());
+    let restart = RequestKind::Level(LevelRequest::Restart);
+    let restart = buttons.request("restart-task", t!("Start again"), restart);
+    let restart = restart.enabled(shown.lesson.can_undo && index == shown.lesson.block);
+
     html! {
         <p class="buttons">
             if is_typed && !has_failed {
@@ -140,6 +147,7 @@ fn button_row(
             }
             { buttons.hint(&exercise.hints) }
             { if has_failed { undo.focused() } else { undo.html() } }
+            if is_experiment { { restart.html() } }
             if exercise.can_wait && !has_failed {
                 { buttons.request("pass", t!("Wait"), RequestKind::PlayOn).repeatable().html() }
             }

@@ -16,8 +16,8 @@ use crate::lab::route::Route;
 use crate::widgets::sheet::SheetPanel;
 use crate::widgets::{link_field, stars};
 
-/// The number of levels in one line of the text for a chat.
-const LEVELS_PER_LINE: usize = 6;
+/// The number of units in one line of the text for a chat.
+const UNITS_PER_LINE: usize = 6;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -28,7 +28,7 @@ pub struct Props {
 pub fn Finale(Props { course }: &Props) -> Html {
     let client = use_lab_client();
     let leave = Callback::from(move |_: MouseEvent| client.dispatch(Action::OpenSheet(None)));
-    let counts = stars::of_levels(course::levels(course), "", None);
+    let counts = stars::of_units(course::starred(course), "", None);
 
     // The last chapter is open, so its result may not be stored yet.
     let is_answered = |question: &Question| {
@@ -79,7 +79,7 @@ pub fn Finale(Props { course }: &Props) -> Html {
                     <a href={lesson_list()}>{ t!("All other lessons") }</a>
                 </section>
                 <section>
-                    <h3>{ t!("Share the stars of your levels") }</h3>
+                    <h3>{ t!("Share your stars") }</h3>
                     <StarsText counts={counts.clone()} />
                 </section>
             </div>
@@ -103,7 +103,7 @@ fn StarsText(StarsTextProps { counts }: &StarsTextProps) -> Html {
 
     let title = t!("Redis Cluster: {stars}", stars = stars::label(counts));
     let lines: Vec<String> =
-        [title].into_iter().chain(counts.chunks(LEVELS_PER_LINE).map(line)).chain(link).collect();
+        [title].into_iter().chain(counts.chunks(UNITS_PER_LINE).map(line)).chain(link).collect();
     let onclick = {
         let (field, is_copied) = (field.clone(), is_copied.setter());
         move |_: MouseEvent| is_copied.set(link_field::copy(&field))

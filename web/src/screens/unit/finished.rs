@@ -1,7 +1,7 @@
 //! What a task or a goal leaves in the text once it is over.
 
 use hashslot_lesson::exercise;
-use hashslot_lesson::format::{Goal, Markdown};
+use hashslot_lesson::format::{Goal, Markdown, Task};
 use hashslot_lesson::goal::Check;
 use yew::prelude::*;
 
@@ -14,12 +14,25 @@ use crate::widgets::prose::inline_md;
 
 /// Renders the line of the exercise with this `text`.
 pub fn line(text: &Markdown, verdict: Option<&RunnerRequest>) -> Html {
+    marked_line(text, verdict, None)
+}
+
+/// Renders the line of a task. A tick would say that its command has worked, even if it must fail.
+pub fn task(task: &Task, verdict: Option<&RunnerRequest>) -> Html {
+    marked_line(&task.text, verdict, task.ends_with_error().then_some("with-error"))
+}
+
+fn marked_line(
+    text: &Markdown,
+    verdict: Option<&RunnerRequest>,
+    mark: Option<&'static str>,
+) -> Html {
     let (class, spoken) = match verdict.is_some_and(is_success) {
         true => ("done", t!("Done:")),
         false => ("skipped", t!("Skipped:")),
     };
     html! {
-        <div class={classes!("finished", class)}>
+        <div class={classes!("finished", class, mark)}>
             <span class="unseen">{ spoken }{ " " }</span><span>{ inline_md(text) }</span>
         </div>
     }

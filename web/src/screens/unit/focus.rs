@@ -25,7 +25,10 @@ pub fn use_focus_on_primary(
     // would cover the introduction.
     let is_wanted = shown.incident.is_none() && (has_begun || !is_at_tasks);
 
-    use_effect_with(place, move |(_, next, phase)| {
+    // The table of repairs gets a new primary button with each result.
+    let exhibit = shown.exhibit.as_ref().map(|it| (it.focus, shown.is_caught_up));
+
+    use_effect_with((place, exhibit), move |((_, next, phase), _)| {
         // Whoever types a task's commands, or tries a goal again, goes on typing.
         let may_type = is_at_tasks
             || matches!(next, Some(Next::Watch | Next::InCard(RunnerRequest::Goal { .. })));
@@ -34,6 +37,7 @@ pub fn use_focus_on_primary(
         }
 
         let wanted = element(match phase {
+            _ if element("#moment-on").is_some() => "#moment-on",
             None | Some(Phase::Skipped) => "#primary, #begin",
             Some(Phase::Plan) => "#challenge",
             Some(Phase::Day) => "#pause",

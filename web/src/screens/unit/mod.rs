@@ -17,7 +17,9 @@ mod finished;
 mod focus;
 mod guess;
 mod look;
+mod moment;
 mod next_action;
+mod repairs;
 mod replay_offer;
 mod scroll;
 
@@ -26,6 +28,7 @@ use std::sync::Arc;
 
 use hashslot_lab::path;
 use hashslot_lesson::format::Block;
+use hashslot_lesson::revisit::Focus;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -33,18 +36,20 @@ use crate::browser::locale::{lesson_hreflang, plain, t};
 use crate::browser::media::use_is_printing;
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::course::{self, Entry};
-use crate::lab::model::{Arrival, UiError};
+use crate::lab::model::{Arrival, Figures, UiError};
 use crate::lab::progress::is_begun;
 use crate::lab::reveal::Revealed;
 use crate::lab::{Lesson, LessonInfo, Pause, RequestKind, RunnerRequest, ViewState};
 use crate::screens::class::{self, Mode, use_mode};
 use crate::widgets::arrival::arrival;
 use crate::widgets::language::{self, EnglishNote};
+use crate::widgets::prose::FigureStage;
 use crate::widgets::read_on::ReadOn;
 use challenge::Phase;
 pub use finale::Finale;
 use focus::{use_focus_on_primary, use_single_clicks};
 pub use look::use_highlights;
+use moment::Pictured;
 use next_action::{Next, NextAction, use_result_kept};
 use scroll::{use_reading_position, use_scroll_to_notice};
 
@@ -68,6 +73,8 @@ pub struct Props {
     pub intro: Option<Element>,
     /// The picture with its caption, if it stands in the text, as on a phone.
     pub picture: Option<Html>,
+    /// The state of the live figures, if they take the stage instead of standing in the text.
+    pub figures: Option<Figures>,
     pub is_terminal_open: bool,
     /// Whether this is the learner's own lab, and not a preview or a presentation.
     pub can_replay: bool,
@@ -111,6 +118,7 @@ pub fn UnitColumn(props: &Props) -> Html {
         <Column key={props.place.as_deref().unwrap_or_default()} {unit} shown={shown.clone()}
             revealed={revealed.clone()} has_acted={props.has_acted} picked={props.picked}
             trouble={props.trouble.clone()} picture={props.picture.clone()}
+            figures={props.figures.clone()}
             is_terminal_open={props.is_terminal_open} can_replay={props.can_replay} />
     }
 }
@@ -124,6 +132,7 @@ struct ColumnProps {
     picked: Option<usize>,
     trouble: Option<UiError>,
     picture: Option<Html>,
+    figures: Option<Figures>,
     is_terminal_open: bool,
     can_replay: bool,
 }
@@ -142,7 +151,12 @@ fn Column(props: &ColumnProps) -> Html {
     let is_following = is_led && mode == Some(Mode::Following);
     let is_own_pace = matches!(mode, None | Some(Mode::OwnPace));
 
-    let next = Next::of(lesson, revealed, &unit.arrival);
+    // A follower's text goes on with the teacher, and a printed page has no stage.
+    let figures = props.figures.as_ref().filter(|_| !is_following && !is_printing);
+    let stage = figures.map(|figures| FigureStage { staged: figures.staged.clone() });
+    let next = figures.and_then(|figures| Next::of_figures(lesson, revealed, figures));
+    let next = next.or_else(|| Next::of(lesson, revealed, &unit.arrival));
+    let pictured = shown.exhibit.as_ref().map(Pictured::of);
     let phase = Phase::of(lesson, shown);
     let has_begun = is_begun(Some(lesson), shown);
     let is_away = state.pause == Pause::Away && !state.shows_result && shown.incident.is_none();
@@ -154,11 +168,18 @@ fn Column(props: &ColumnProps) -> Html {
     use_reading_position(props, &content, (next.clone(), phase), has_begun, is_following);
     use_scroll_to_notice(is_away, props.trouble.clone());
 
-    let next = next.filter(|next| !(is_following && matches!(next, Next::Run { .. })));
-    let is_over = state.ask == RunnerRequest::Done && !revealed.is_held;
+    let is_led_on = |next: &Next| is_following && matches!(next, Next::Run { .. } | Next::Moment);
+    let next = next.filter(|next| !is_led_on(next));
+    let is_at_figure = matches!(next, Some(Next::Figure(_)));
+    let is_over = state.ask == RunnerRequest::Done && !revealed.is_held && !is_at_figure;
+    let before = match pictured.map(|it| it.focus) {
+        Some(Focus::Moment(look)) => moment::neighbours(lesson, look, state.block)[0],
+        _ => None,
+    };
     let has_ending = is_over && lesson.challenge().is_none() && shown.incident.is_none();
     let offers_replay = props.can_replay && is_own_pace && replay_offer::is_due(shown, revealed);
 
+    let is_looking_back = pictured.is_some_and(|it| it.is_looking_back);
     let level = shown.level.as_ref();
     let class = classes!(
         "lesson",
@@ -167,6 +188,7 @@ fn Column(props: &ColumnProps) -> Html {
         shown.incident.as_ref().map(|_| "incident"),
         lesson.tasks().any(|task| task.needs_typing()).then_some("with-commands"),
         is_following.then_some("following"),
+        pictured.map(|_| "revisiting"),
     );
     html! {
         <main {class} aria-label={t!("Lesson")} tabindex="-1" ref={column.clone()}
@@ -182,16 +204,22 @@ fn Column(props: &ColumnProps) -> Html {
             { successor_note(unit) }
             <div ref={content.clone()}>
                 <div class="blocks" lang={lesson.front.lang.clone()}>
-                    { blocks::view(props, is_printing) }
+                    <ContextProvider<Option<FigureStage>> context={stage}>
+                        { blocks::view(props, next.as_ref(), is_printing) }
+                    </ContextProvider<Option<FigureStage>>>
                 </div>
+                if let Some(next) = next.clone().filter(|_| !is_looking_back) {
+                    <NextAction {next} {before} />
+                }
                 if offers_replay { { replay_offer::view(&client) } }
-                if let Some(next) = next.clone() { <NextAction {next} /> }
                 if has_ending { { ending::card(unit, shown, &client) } }
             </div>
             if is_away { { branch_notice(&client) } }
             { for mode.filter(|_| is_led || is_over).map(|mode| class::foot(mode, revealed)) }
             { language::origin_note() }
-            if !revealed.is_held && !matches!(lesson.blocks.last(), Some(Block::Incident(_))) {
+            if !revealed.is_held && !is_looking_back
+                && !matches!(lesson.blocks.last(), Some(Block::Incident(_)))
+            {
                 <ReadOn {column} {content} revision={state.block} />
             }
         </main>

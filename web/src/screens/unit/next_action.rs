@@ -1,14 +1,16 @@
 //! The learner's next action, and the button for one that belongs to no card.
 
+use std::rc::Rc;
+
 use hashslot_lesson::format::{Block, Exchange};
 use yew::prelude::*;
 
+use super::moment::back_button;
 use crate::browser::locale::{t, tn};
-use crate::lab::client::use_lab_client;
-use crate::lab::model::Arrival;
-use crate::lab::reveal::{Revealed, must_return};
+use crate::lab::client::{LabClient, use_lab_client};
+use crate::lab::model::{Action, Arrival, DueFigure, Figures};
+use crate::lab::reveal::{Revealed, is_setup, must_return};
 use crate::lab::{Lesson, Pause, RequestKind, RunnerRequest};
-use crate::widgets::stage::show_redis;
 
 /// The next action of the learner.
 #[derive(Clone, Debug, PartialEq)]
@@ -17,8 +19,16 @@ pub enum Next {
     Run { block: usize, steps: Vec<String> },
     /// Watches the playback, or skips it with the button below the picture.
     Watch,
-    /// Leaves the result of a goal for the lesson's own run.
+    /// Leaves the result of an exercise for the lesson's own run.
     Return,
+    /// Leaves it for the challenge, which has a cluster of its own.
+    Challenge,
+    /// Shows the next named moment, with its paragraph.
+    Moment,
+    /// Puts the figure at which the text has stopped on the stage.
+    Figure(DueFigure),
+    /// Gives the stage back to the cluster, which the open block needs.
+    LeaveFigure,
     /// The primary control is in the open block.
     InCard(RunnerRequest),
 }
@@ -29,8 +39,12 @@ impl Next {
         let (state, block) = (&revealed.state, revealed.state.block);
         match lesson.blocks.get(block) {
             _ if revealed.is_held || revealed.is_trying => Some(Next::Watch),
+            Some(Block::Task(task)) if must_return(state) && task.challenge.is_some() => {
+                Some(Next::Challenge)
+            }
             _ if must_return(state) => Some(Next::Return),
             _ if state.pause == Pause::Away || state.can_read_on() => None,
+            _ if state.is_at_moment => Some(Next::Moment),
             Some(Block::Lab(lab)) if lab.is_setup() && *arrival != Arrival::Figure => None,
             Some(Block::Lab(lab)) => {
                 let is_left =
@@ -40,6 +54,19 @@ impl Next {
             }
             _ => Some(Next::InCard(state.ask.clone())),
         }
+    }
+
+    /// The action that a figure puts before the lesson's own, if any.
+    pub fn of_figures(lesson: &Lesson, revealed: &Revealed, figures: &Figures) -> Option<Next> {
+        let state = &revealed.state;
+        if let Some(figure) = figures.due(lesson, state.block).filter(|_| !revealed.is_held) {
+            return Some(Next::Figure(figure));
+        }
+
+        let open = lesson.blocks.get(state.block)?;
+        let needs_cluster = !open.is_text() && !is_setup(open) && !matches!(open, Block::Quiz(_));
+        let is_waiting = figures.staged.is_some() && needs_cluster && !must_return(state);
+        is_waiting.then_some(Next::LeaveFigure)
     }
 }
 
@@ -65,11 +92,25 @@ pub fn use_result_kept(revealed: &Revealed, is_allowed: bool) {
 #[derive(Properties, PartialEq)]
 pub struct Props {
     pub next: Next,
+    /// The moment before the one that the picture shows.
+    pub before: Option<usize>,
 }
 
 #[component]
 pub fn NextAction(props: &Props) -> Html {
     let client = use_lab_client();
+    let go_on = |class: &'static str, label: String, act: Rc<dyn Fn(&LabClient)>| {
+        let (back, client) = (back_button(&client, props.before), client.clone());
+        html! {
+            <p class="go-on">
+                { back }
+                <button id="primary" class={classes!("primary", class)} type="button" data-once=""
+                    onclick={move |_| act(&client)}>{ label }</button>
+            </p>
+        }
+    };
+    let next = |class, act| go_on(class, t!("Next \u{2192}"), act);
+
     match &props.next {
         &Next::Run { block, ref steps } => {
             let onclick =
@@ -83,19 +124,19 @@ pub fn NextAction(props: &Props) -> Html {
                 </p>
             }
         }
-        Next::Return => {
-            let onclick = move |_: MouseEvent| client.look(RequestKind::BackToLesson);
-            html! {
-                <p class="go-on">
-                    <button id="show-redis" type="button" onclick={|_| show_redis()}>
-                        { t!("Show Redis \u{2191}") }
-                    </button>
-                    <button id="primary" class="primary return" type="button" data-once=""
-                        {onclick}>
-                        { t!("Take my moves back, and go on \u{2192}") }
-                    </button>
-                </p>
-            }
+        Next::Return => next("return", Rc::new(LabClient::leave_result)),
+        Next::Challenge => {
+            let label = t!("Start the challenge \u{2192}");
+            go_on("to-challenge", label, Rc::new(LabClient::leave_for_challenge))
+        }
+        Next::Moment => next("to-moment", Rc::new(|client| client.act(RequestKind::Continue))),
+        Next::Figure(figure) => {
+            let action = Action::StageFigure(Some(figure.contents.clone()));
+            let label = t!("Show the figure \u{2192}");
+            go_on("to-figure", label, Rc::new(move |client| client.dispatch(action.clone())))
+        }
+        Next::LeaveFigure => {
+            next("from-figure", Rc::new(|client| client.dispatch(Action::StageFigure(None))))
         }
         Next::Watch | Next::InCard(_) => Html::default(),
     }

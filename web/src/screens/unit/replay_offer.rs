@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::browser::locale::t;
 use crate::lab::client::LabClient;
 use crate::lab::model::{Action, Sheet};
-use crate::lab::reveal::Revealed;
+use crate::lab::reveal::{Revealed, must_return};
 use crate::lab::{RunnerRequest, ViewState};
 
 /// Whether the picture shows the result of an experiment, and its replay would spoil nothing.
@@ -16,9 +16,14 @@ pub fn is_due(shown: &ViewState, revealed: &Revealed) -> bool {
     // Like the simulated Redis, the real one waits until the learner has seen the result.
     let is_finished = experiment.block.is_some_and(|block| block < state.block);
 
+    // Among moments and repairs, the offer waits for the last.
+    let is_revisiting = state.is_at_moment
+        || matches!(state.ask, RunnerRequest::Task { .. }) && !must_return(state);
+    let is_own_run = shown.exhibit.as_ref().is_none_or(|it| !it.is_looking_back);
+
     // The replay's report could answer an open question, or betray a rule that is to be guessed.
     let is_asking = matches!(state.ask, RunnerRequest::Predict { .. } | RunnerRequest::Quiz { .. });
-    is_finished && !is_asking && !experiment.is_secret
+    is_finished && !is_revisiting && is_own_run && !is_asking && !experiment.is_secret
 }
 
 /// Renders the link, which opens the dialog with the command.

@@ -19,8 +19,9 @@ use crate::widgets::read_on::pinned_height;
 use crate::widgets::stage::use_size;
 
 /// The parts of the column that are read one after the other.
-const UNREAD: &str = ":is(.lesson-block > :not(.transcript, .challenge), .step.done, .verdict > *, \
-    .challenge > section, .closing > *, .ending, #successor):not([data-read])";
+const UNREAD: &str = ":is(.lesson-block > :not(.transcript, .challenge, .repairs, .go-on), \
+    .step.done, .verdict > *, .challenge > section, .closing > *, .ending, #successor)\
+    :not([data-read])";
 /// The space that stays above the first unread part, and below the next action, in pixels.
 const MARGIN_PX: f64 = 14.0;
 /// The height of a challenge's buttons, which stay at the foot of the column.
@@ -61,9 +62,10 @@ pub fn use_reading_position(
         shown.level.as_ref().and_then(|level| level.note),
         shown.incident.as_ref().map(|it| (it.seed, it.is_open(), it.has_ended())),
     );
+    let exhibit = shown.exhibit.as_ref().map(|it| (it.focus, shown.is_caught_up));
     // A panel beside the column narrows it, which moves the open part down.
     let room = (props.is_terminal_open, props.picture.is_some(), size.map(|it| it.width));
-    use_effect_with((state.block, state.done.len(), step, feedback, room), move |_| {
+    use_effect_with((state.block, state.done.len(), step, feedback, room, exhibit), move |_| {
         // A follower reads at the teacher's pace.
         if is_following {
             mark_read_in_view();
@@ -71,6 +73,10 @@ pub fn use_reading_position(
         // Enter runs a block even while its button is below the fold. Its picture must be seen.
         if let Some(picture) = element(".in-text:has(+ * .step.playing)") {
             mark_read_above(top(&picture));
+        }
+        // The learner has asked for this paragraph or this run, so the text above is behind them.
+        if let Some(pictured) = element(".moment.pictured, .repairs:has(.pictured) .outcome") {
+            mark_read_above(top(&pictured));
         }
         if !is_in_editor() {
             show_next_action();
@@ -110,7 +116,7 @@ fn make_room_for_exercise() {
     let (Some(column), Some(picture)) = (element("main.unit"), element(".in-text.pinned")) else {
         return;
     };
-    let card = element(".pinned + * :is(.card.open:not(#challenge), .card:has(.commit))");
+    let card = element(".pinned + * :is(.card.open:not(#challenge, .repairs), .card:has(.commit))");
     let card = card.filter(|_| element("#primary.skip").is_none());
 
     let height = |part: &Element| bottom(part) - top(part);
@@ -129,6 +135,10 @@ fn show_next_action() {
     // A challenge is read from its top, and its buttons stay in view by themselves.
     let to_end = |part: &Element| now + bottom(part) + MARGIN_PX - bottom(&column);
     let to_top = |part: &Element| now + top(part) - edge - MARGIN_PX - cover_above(part);
+    if let Some(on) = element("#moment-on") {
+        return show_earlier_place(&column, &on);
+    }
+
     let wanted = match (element(".challenge .advice p"), element(".challenge")) {
         (Some(advice), _) if element("#result").is_none() => now.max(to_end(&advice) + BUTTONS_PX),
         (_, Some(challenge)) => to_top(&challenge),
@@ -148,6 +158,14 @@ fn show_next_action() {
         options.set_behavior(ScrollBehavior::Instant);
     }
     column.scroll_to_with_scroll_to_options(&options);
+}
+
+/// Scrolls no further than needed to show the paragraph or the table above the button `on`.
+fn show_earlier_place(column: &Element, on: &Element) {
+    let Some(block) = on.closest(".lesson-block").ok().flatten() else { return };
+    let above = top(&block) - top(column) - MARGIN_PX - cover_above(&block);
+    let below = bottom(on) + MARGIN_PX - bottom(column);
+    column.scroll_by_with_x_and_y(0.0, if below > 0.0 { below } else { above.min(0.0) });
 }
 
 /// The height of what would lie on `part` at the top of the column: a banner, or the picture.

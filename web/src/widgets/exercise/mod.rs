@@ -4,4 +4,5 @@ pub mod checklist;
 pub mod moves;
 pub mod prediction;
 pub mod quiz;
+pub mod repair;
 pub mod solution;

@@ -1,4 +1,6 @@
-//! A live figure in the text of a lesson. `figure.js` runs it, as on the static pages.
+//! A live figure of a lesson. `figure.js` runs it, as on the static pages.
+//!
+//! Beside a stage, the text has only its caption, and the figure itself takes the stage.
 
 use gloo::utils::{document_element, window};
 use hashslot_figure::LiveFigure;
@@ -10,8 +12,17 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
-use crate::browser::locale::{self, t};
+use crate::browser::locale::{self, plain, t};
 use crate::browser::texts;
+use crate::lab::client::use_lab_client;
+use crate::lab::model::Action;
+
+/// The context of a text whose figures take the stage.
+#[derive(Clone, PartialEq)]
+pub struct FigureStage {
+    /// The contents of the figure that is there now.
+    pub staged: Option<AttrValue>,
+}
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -31,11 +42,22 @@ pub fn Figure(Props { block }: &Props) -> Html {
         }
     });
 
+    let (client, stage) = (use_lab_client(), use_context::<Option<FigureStage>>().flatten());
     let root = use_node_ref();
     let definition = parsed.iter().flatten().next().and_then(|it| serde_json::to_string(it).ok());
-    use_effect_with((definition.clone(), root.clone()), |(_, root)| start(root));
+    use_effect_with((definition.clone(), stage.is_some(), root.clone()), |(.., root)| start(root));
 
     let content = match &*parsed {
+        Some(Ok(figure)) if stage.is_some() => {
+            let is_staged = stage.is_some_and(|stage| stage.staged.as_ref() == Some(block));
+            let action = Action::StageFigure((!is_staged).then(|| block.clone()));
+            html! {
+                <button class="figure-switch" type="button" aria-pressed={is_staged.to_string()}
+                    onclick={move |_| client.dispatch(action.clone())}>
+                    <span class="kind">{ t!("Figure") }</span>{ plain(&figure.caption) }
+                </button>
+            }
+        }
         // The script keeps its state in the elements, so another figure gets new ones.
         Some(Ok(figure)) => html! {
             <figure key={definition.clone().unwrap_or_default()} class="live-figure" ref={root}

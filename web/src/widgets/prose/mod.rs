@@ -6,14 +6,14 @@ pub mod mention;
 
 use hashslot_lab::BuiltinLesson;
 use hashslot_lab::reading::{FIGURE_TAG, PageId, is_live_figure};
-use hashslot_lesson::format::{Inline, Markdown, Node};
+use hashslot_lesson::format::{Inline, Markdown, Node, Pointer};
 use hashslot_translation::{Coverage, Language};
 use yew::prelude::*;
 
 use crate::browser::locale::{self, t};
 use crate::browser::site::has_built_in_pages;
 use crate::lab::route::Route;
-use figure::Figure;
+pub use figure::{Figure, FigureStage};
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
@@ -147,6 +147,9 @@ fn inline(part: &Inline) -> Html {
 /// Renders a link to a built-in lesson or answer, a lesson served next to the app, or another site.
 /// Other relative targets are not available, so they are shown as text.
 fn link(to: &str, content: Html) -> Html {
+    if Pointer::of_link(to).is_some() {
+        return html! { <span class="pointer">{ content }</span> };
+    }
     if let Some(builtin) = BuiltinLesson::linked(to) {
         let hreflang = locale::lesson_hreflang(builtin.id);
         let href = Route::Lesson(builtin.id.to_owned()).href();

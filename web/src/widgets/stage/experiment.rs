@@ -1,19 +1,21 @@
-//! The stage of an experiment: the design in a frame, and Redis beside it.
+//! The stage of an experiment: the design in a frame, and Redis or a repair beside it.
 //!
-//! A narrow stage has room for one side, and two buttons that choose it.
+//! A narrow stage has room for one side. Two buttons choose between a design and Redis.
 
-use hashslot_message::Message;
-use hashslot_view::designs::Heading;
+use hashslot_lesson::format::Markdown;
+use hashslot_lesson::revisit::Focus;
+use hashslot_message::{Message, message};
+use hashslot_view::designs::{Designs, Heading};
 use hashslot_view::scene::Scene;
+use hashslot_view::scene::things::Pointed;
 use hashslot_view::shop::{Shop, Tally};
-use web_sys::ScrollLogicalPosition;
 use yew::prelude::*;
 
-use super::mirror::Mirror;
-use super::{Props, StagePanel, use_size};
-use crate::browser::dom::{element, scroll_to};
+use super::mirror::{Mirror, Side};
+use super::{Props, StagePanel, duration, use_size};
 use crate::browser::locale::{render, t};
-use crate::lab::ViewState;
+use crate::lab::{Lesson, ViewState};
+use crate::widgets::prose::inline_md;
 
 /// The least width at which both sides are shown at once, in CSS pixels.
 const BOTH_WIDTH_MIN: f64 = 640.0;
@@ -23,6 +25,12 @@ pub fn has_two_sides(shown: &ViewState) -> bool {
     shown.experiment.as_ref().is_some_and(|experiment| experiment.redis.is_some())
 }
 
+/// The things to light on the first side, or on the second. Beside Redis, the text is about Redis.
+pub fn pointed(shown: &ViewState, is_second: bool) -> &[Pointed] {
+    let exhibit = shown.exhibit.as_ref().filter(|_| has_two_sides(shown) == is_second);
+    exhibit.map_or(&[], |exhibit| &exhibit.pointed)
+}
+
 #[component]
 pub fn ExperimentPanel(props: &Props) -> Html {
     let root = use_node_ref();
@@ -30,13 +38,17 @@ pub fn ExperimentPanel(props: &Props) -> Html {
     let is_redis_chosen = use_state_eq(|| false);
 
     let has_twin = props.shown.as_deref().is_some_and(has_two_sides);
-    use_effect_with((has_twin, is_redis_chosen.setter()), |(_, chosen)| chosen.set(false));
+    let focus = props.shown.as_ref().and_then(|shown| Some(shown.exhibit.as_ref()?.focus));
+    use_effect_with((has_twin, focus, is_redis_chosen.setter()), |(has_twin, focus, chosen)| {
+        chosen.set(*has_twin && focus.is_some());
+    });
 
     let Some((shown, experiment)) =
         props.shown.as_ref().and_then(|shown| Some((shown, shown.experiment.as_ref()?)))
     else {
         return Html::default();
     };
+    let Some(lesson) = props.lesson.as_deref() else { return Html::default() };
     let [ours, theirs] = match experiment.is_secret {
         true => Heading::of_secret(),
         false => [Heading::of(experiment.designs), Heading::of_redis(experiment.designs)],
@@ -55,7 +67,26 @@ pub fn ExperimentPanel(props: &Props) -> Html {
             </button>
         }
     };
-    let kind = if experiment.designs.is_redis() { "redis" } else { "design" };
+
+    // A repair may be the rule of Redis, which the learner is yet to hear.
+    let repair = repair_label(lesson, shown);
+    let original = shown.exhibit.as_ref().and_then(|it| it.original.clone()).filter(|_| !is_narrow);
+
+    // Two sides have no room for a note, and their rules matter more.
+    let note = note(lesson, shown).filter(|_| !has_twin && original.is_none());
+    let (kind, title) = match repair {
+        Some(label) => ("design", heading(&message!("Your repair"), inline_md(label), note)),
+        None => (kind_of(experiment.designs), heading(&ours.name, rule(&ours), note)),
+    };
+    let original = original.map(|side| {
+        let (designs, name) = (side.scene.designs, Heading::of(side.scene.designs));
+        html! {
+            <div class={classes!("side", kind_of(designs))}>
+                { heading(&name.name, rule(&name), None) }
+                <Mirror side={Side::Original(side)} original={props.clone()} />
+            </div>
+        }
+    });
     html! {
         <div class={classes!("stage", "experiment", has_tabs.then_some("with-tabs"))} ref={root}>
             if let Some(redis) = redis.as_ref().filter(|_| has_tabs) {
@@ -63,35 +94,60 @@ pub fn ExperimentPanel(props: &Props) -> Html {
                     { tab(&ours, &shown.scene, false) }{ tab(&theirs, &redis.scene, true) }
                 </p>
             }
+            { original }
             <div class={classes!("side", kind)} hidden={hides_ours}>
-                { heading(&ours) }
+                { title }
                 <StagePanel ..props.clone() />
             </div>
             if let Some(side) = redis.filter(|_| hides_ours || !has_tabs) {
                 <div class="side redis">
-                    { heading(&theirs) }
-                    <Mirror {side} original={props.clone()} />
+                    { heading(&theirs.name, rule(&theirs), None) }
+                    <Mirror side={Side::Redis(side)} original={props.clone()} />
                 </div>
             }
         </div>
     }
 }
 
-/// Brings the Redis side into view on a phone, where the text about it has pushed its tab away.
-pub fn show_redis() {
-    if let Some(tab) = element(".side-tabs button:last-child") {
-        tab.click();
-        scroll_to(&tab, ScrollLogicalPosition::Start);
+/// Renders the line above a side. `note` says which instant it shows.
+fn heading(name: &Message, rule: Html, note: Option<String>) -> Html {
+    html! {
+        <p class="side-heading">
+            <b>{ render(name) }</b>{ " " }
+            <span>{ rule }</span>
+            if let Some(note) = note { { " " }<i class="when">{ note }</i> }
+        </p>
     }
 }
 
-fn heading(heading: &Heading) -> Html {
-    html! {
-        <p class="side-heading">
-            <b>{ render(&heading.name) }</b>{ " " }
-            <span>{ heading.rule.as_ref().map(render) }</span>
-        </p>
-    }
+fn kind_of(designs: Designs) -> &'static str {
+    if designs.is_redis() { "redis" } else { "design" }
+}
+
+fn rule(heading: &Heading) -> Html {
+    heading.rule.as_ref().map(render).unwrap_or_default().into()
+}
+
+/// The label of the repair that the picture shows, if it shows one.
+fn repair_label<'a>(lesson: &'a Lesson, shown: &ViewState) -> Option<&'a Markdown> {
+    let Focus::Repair(cell) = shown.exhibit.as_ref()?.focus else { return None };
+    Some(&lesson.task(cell.block)?.repairs.as_ref()?.options.get(cell.repair)?.label)
+}
+
+/// Says that the picture has gone back in time, or that the last experiment is gone.
+fn note(lesson: &Lesson, shown: &ViewState) -> Option<String> {
+    let Some(exhibit) = &shown.exhibit else {
+        return shown.experiment.as_ref()?.is_fresh.then(|| t!("A fresh cluster"));
+    };
+
+    let time = exhibit.since_move.map(duration);
+    Some(match (time, exhibit.focus) {
+        (_, Focus::Repair(_)) => return None,
+        (_, Focus::Moment(look)) if lesson.is_immediate_moment(look) => return None,
+        (None, _) => t!("Replay: before the fault"),
+        (Some(time), _) if exhibit.is_substitute => t!("Our solution: after {time}", time),
+        (Some(time), _) => t!("Replay: {time} after your move", time),
+    })
 }
 
 /// A counter of the shop by which the sides are compared, from the mildest.

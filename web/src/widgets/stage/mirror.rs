@@ -1,8 +1,10 @@
-//! The picture of Redis beside a design. It takes no input, since every step happens on both sides.
+//! The second picture of an experiment: Redis beside a design, or the design beside its repair. It
+//! takes no input, since every step happens on both sides.
 
 use std::rc::Rc;
 use std::sync::Arc;
 
+use hashslot_lab::exhibit::OriginalSide;
 use hashslot_lab::experiment::RedisSide;
 use hashslot_stage::{
     LayoutPlan, Picture, Snapshot, Sources, StageSetup, TaskOverlay, visible_messages,
@@ -13,15 +15,26 @@ use super::canvas::{Animator, Canvas};
 use super::{BrowserFonts, Handlers, projection, snapshot, start_customers, use_size};
 use crate::browser::locale;
 
+/// The cluster that a mirror shows.
+#[derive(Clone, PartialEq)]
+pub enum Side {
+    Redis(Arc<RedisSide>),
+    Original(Arc<OriginalSide>),
+}
+
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    pub side: Arc<RedisSide>,
+    pub side: Side,
     /// The properties of the design's stage, whose layers and nodes this one shows too.
     pub original: super::Props,
 }
 
 #[component]
 pub fn Mirror(Props { side, original }: &Props) -> Html {
+    let (id, stage, scene) = match side {
+        Side::Redis(side) => ("redis-stage", &side.stage, &side.scene),
+        Side::Original(side) => ("original-stage", &side.stage, &side.scene),
+    };
     let root = use_node_ref();
     let is_projected = original.shown.as_ref().is_some_and(|shown| shown.turn.is_some());
     let (size, _) = projection::of(use_size(&root), is_projected);
@@ -36,7 +49,7 @@ pub fn Mirror(Props { side, original }: &Props) -> Html {
     let inputs = original.shown.as_ref().zip((*setup).as_ref()).map(|(shown, setup)| {
         let initial = framing.and_then(|framing| framing.layers).unwrap_or(setup.layers);
         let layers = projection::layers(original.layers.unwrap_or(initial), Some(shown));
-        let snapshot = Snapshot { stage: &side.stage, scene: &side.scene, ..snapshot(shown) };
+        let snapshot = Snapshot { stage, scene, ..snapshot(shown) };
         let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes));
         let designs = shown.experiment.as_ref().map(|it| it.designs).unwrap_or_default();
@@ -58,21 +71,22 @@ pub fn Mirror(Props { side, original }: &Props) -> Html {
     };
     let staging = (&lesson.front.staging, layers);
     let sources = Sources {
-        messages: &visible_messages(&side.scene, layers),
+        messages: &visible_messages(scene, layers),
+        pointed: super::experiment::pointed(shown, true),
         level: shown.level.as_ref().map(|_| &overlay),
         ..Sources::new(&snapshot, staging, layout, locale::current(), &BrowserFonts)
     };
     let picture = Picture::of(&sources);
     if *flowing.borrow() != picture.lanes() {
         flowing.replace(picture.lanes().to_vec());
-        start_customers(&sky, &side.scene, shown.passed, &picture);
+        start_customers(&sky, scene, shown.passed, &picture);
     }
 
     let drawing = picture.draw(&sources);
     html! {
         <div class="stage" ref={root}>
             <Canvas sky={(*sky).clone()} size={layout.size} />
-            <svg id="redis-stage" class={drawing.class} viewBox={drawing.view_box} role="group"
+            <svg {id} class={drawing.class} viewBox={drawing.view_box} role="group"
                 aria-label={drawing.description}>
                 { Handlers::default().html(drawing.content) }
             </svg>

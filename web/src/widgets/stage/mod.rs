@@ -52,7 +52,7 @@ use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState};
 use crate::widgets::dock::moment;
 use canvas::{Animator, Canvas};
-pub use experiment::{ExperimentPanel, show_redis};
+pub use experiment::ExperimentPanel;
 pub use fonts::BrowserFonts;
 pub use markup::{Handlers, Hit};
 pub use measure::{focus, use_size};
@@ -201,6 +201,7 @@ pub fn StagePanel(props: &Props) -> Html {
         messages: &arrows(props, shown, layers),
         cover: cover.as_ref(),
         highlights: &props.ringed,
+        pointed: experiment::pointed(shown, false),
         has_caches: needs.has_caches,
         alarmed: &survival::alarmed(survival.as_deref()),
         real_nodes: &real_nodes(&props.aliases, shown),

@@ -16,6 +16,11 @@ use crate::widgets::console::step::step_line;
 
 /// Renders the commands of the last action, or what the learner can do with the picture.
 pub fn remark(shown: &ViewState, level: &LevelState) -> Html {
+    // The learner has not just run anything, and the heading of the picture says what it shows.
+    if shown.exhibit.is_some() {
+        return Html::default();
+    }
+
     let step = |ran: &Ran| match &ran.real_command {
         Some(command) => html! { <code>{ command }</code> },
         None => step_line(&ran.step),
