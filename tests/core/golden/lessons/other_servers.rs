@@ -76,6 +76,7 @@ fn step_of<'a>(finding: &Finding, lines: &[&'a str]) -> &'a str {
         Finding::Assertion { line, .. } => {
             return lines[line - 1].trim_start_matches("<!--").trim_end_matches("-->").trim();
         }
+        Finding::Revisit { line, .. } => return lines[line - 1].trim(),
         Finding::NoOption { line, .. }
         | Finding::Counter { line, .. }
         | Finding::CounterError { line, .. }

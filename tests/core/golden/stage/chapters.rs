@@ -1,5 +1,5 @@
-//! Plays the solution of every task of every chapter, frame by frame and under several seeds. The
-//! things of each frame must be true, and its text legible.
+//! Plays the solution of every task of every chapter, with its moments and its repairs, frame by
+//! frame and under several seeds. The things of each frame must be true, and its text legible.
 
 use hashslot_core::lab::{Lab, Pause, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::{Lesson, RunnerRequest};
@@ -7,6 +7,8 @@ use hashslot_core_tests::seeds;
 use hashslot_lab::MoveRequest;
 use hashslot_lab::menu::task;
 use hashslot_lab::task::LevelRequest;
+use hashslot_lesson::format::Repairs;
+use hashslot_lesson::revisit::Cell;
 use hashslot_message::English;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{
@@ -94,6 +96,10 @@ impl Walk {
                     if task.challenge.is_some() {
                         return;
                     }
+                    if let Some(repairs) = &task.repairs {
+                        self.play_cells(block, repairs);
+                        continue;
+                    }
                     self.play(RequestKind::Show);
                     for written in task.moves {
                         if !self.is_open(block) {
@@ -118,6 +124,19 @@ impl Walk {
         }
     }
 
+    /// Plays each repair until it fails. The one that holds comes last, since it ends the task.
+    fn play_cells(&mut self, block: usize, table: &Repairs) {
+        let mut rows = Vec::from_iter(table.options.iter().enumerate());
+        rows.sort_by_key(|(_, row)| row.expected.iter().all(|result| result.holds));
+
+        for (repair, row) in rows {
+            for fault in 0..row.expected.len() {
+                self.truth.begin_again();
+                self.play(RequestKind::Level(LevelRequest::Repair(Cell { block, repair, fault })));
+            }
+        }
+    }
+
     fn is_open(&self, task: usize) -> bool {
         matches!(self.shown.lesson.ask, RunnerRequest::Task { block, .. } if block == task)
     }
@@ -126,7 +145,7 @@ impl Walk {
     fn play(&mut self, mut request: RequestKind) {
         while let Some(shown) = answer(&mut self.lab, request) {
             self.shown = shown;
-            self.truth.check(&self.shown, self.lab.player().unwrap().session());
+            self.truth.check(&self.shown, self.lab.pictured_player().unwrap().session());
             if self.is_drawn && self.shown.level.is_some() {
                 self.assert_legible();
             }

@@ -9,8 +9,8 @@ use hashslot_core::sim::Session;
 use hashslot_core::sim::event::EventKind;
 use hashslot_core::sim::step::Port;
 use hashslot_view::designs::Design;
-use hashslot_view::owner_in;
 use hashslot_view::scene::things::{NodeTiles, Succession, TileState};
+use hashslot_view::{ProcessStatus, RoleOnStage, owner_in};
 
 /// The most lost tiles of one node.
 const LOST_MAX: u64 = 128;
@@ -56,7 +56,15 @@ impl Truth {
     fn check_held(&mut self, shown: &ViewState, session: &Session, tiles: &NodeTiles) {
         let (port, shards) = (tiles.port, &shown.scene.shards);
         let shard = shards.iter().find(|(node, _)| *node == port).unwrap().1;
-        let peers = || shards.iter().filter(|&&(node, its)| node != port && its == shard);
+
+        // A master that has stopped is no copy: it drops its data when it returns as a replica.
+        let is_stopped_master = |peer: u16| {
+            let node = shown.stage.nodes.iter().find(|node| node.port == peer).unwrap();
+            node.truth == ProcessStatus::Gone && node.role == RoleOnStage::Master
+        };
+        let is_peer =
+            |&&(node, its): &&(u16, u16)| node != port && its == shard && !is_stopped_master(node);
+        let peers = || shards.iter().filter(is_peer);
 
         for tile in &tiles.held {
             assert!(has_key(session, port, &tile.key), "{port} lacks {tile:?}");

@@ -74,7 +74,7 @@ fn what_is_never_played_is_listed_at_its_line() {
         (PartKind::WrongWay, "wrong:"),
         (PartKind::OtherWay, "also:"),
     ];
-    let lessons = ["is-it-really-dead", "how-keys-move"].map(chapter);
+    let lessons = ["is-it-really-dead", "how-keys-move", "how-news-travels"].map(chapter);
     for (kind, start) in starts {
         let lines_of = |lesson: &Arc<Lesson>| {
             let parts = Claims::of(lesson).unplayed.into_iter().filter(|part| part.kind == kind);
@@ -89,14 +89,8 @@ fn what_is_never_played_is_listed_at_its_line() {
 #[test]
 fn a_learners_moves_have_the_lessons_claims_only_once_they_win() {
     let mut player = Player::new(chapter("is-it-really-dead"));
-    for is_last in [false, true] {
-        while !matches!(player.next(), RunnerRequest::Task { .. }) {
-            player.answer(Observation::Seen).unwrap();
-        }
-        if !is_last {
-            player.skip_task().unwrap();
-            player.back_to_lesson();
-        }
+    while !matches!(player.next(), RunnerRequest::Task { .. }) {
+        player.answer(Observation::Seen).unwrap();
     }
     assert!(Claims::of_own_experiment(&player).is_none());
 

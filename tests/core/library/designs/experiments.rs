@@ -140,7 +140,9 @@ fn read_on(viewer: &mut Viewer) {
 
 #[test]
 fn a_link_restores_the_own_moves_of_the_experiment_on_display() {
-    let mut viewer = Viewer::of_builtin("is-it-really-dead");
+    let first_task = "```level-task\nStop a master.\ndesign: decides-alone\ntools: stop\n\
+        when: failovers = 1\nsolution: stop 7001\n```\n\nIt works.\n\n```level-task";
+    let mut viewer = Viewer::open(&source(HARM).replace("```level-task", first_task));
     read_on(&mut viewer);
     viewer.ask(RequestKind::RunBlock { block: viewer.shown.lesson.block });
     read_on(&mut viewer);

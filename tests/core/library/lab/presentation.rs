@@ -60,6 +60,10 @@ fn assert_is_presented(id: &str) {
             Block::Goal(_) => {
                 assert!(place(Content::Task { block }) < place(Content::Solution { block }));
             }
+            Block::Task(task) if task.repairs.is_some() => {
+                let next = content(&turns[place(Content::Task { block }) + 1]);
+                assert!(matches!(next, Content::Repair(_)), "{id}: {next:?}");
+            }
             Block::Task(task) => {
                 let lists_moves = task.experiment.is_some() && task.moves.len() > 1;
                 let before = match lists_moves {
@@ -161,8 +165,9 @@ fn the_chapter_is_presented_to_a_class_with_votes_and_with_redis_beside_its_desi
     let votes = count(|it| matches!(content(it), Content::Question { asking: Asking::Voted, .. }));
     let comparisons = count(|turn| {
         let has_redis = turn.experiment.as_ref().is_some_and(|it| it.redis.is_some());
-        has_redis && matches!(content(turn), Content::Moment { .. })
+        has_redis && turn.exhibit.is_some()
     });
-    assert_eq!((votes, comparisons), (2, 2));
+    let cells = count(|turn| matches!(content(turn), Content::Repair(_)));
+    assert_eq!((votes, comparisons, cells), (1, 1, 9));
     assert!(turns.len() <= 57, "{} presses", turns.len());
 }

@@ -248,23 +248,21 @@ fn reach_task_after(page: &mut TestLab, block: usize) -> usize {
     shown.lesson.block
 }
 
-/// A chapter whose first experiment was skipped. The second has one move, which did no harm.
+/// A chapter whose first tasks were skipped. The next experiment has one move, which did no harm.
 pub fn open_experiment() -> TestLab {
     let mut page = TestLab::at("is-it-really-dead");
     let first = reach_task_after(&mut page, 0);
-    reach_task_after(&mut page, first);
+    let repairs = reach_task_after(&mut page, first);
+    reach_task_after(&mut page, repairs);
 
     act(&mut page, &["$ cut 7000 <-> 7001"]);
     page
 }
 
-/// A chapter whose first two experiments are done, so that Redis stands beside the design.
+/// A chapter whose first experiment is done, after a move that was taken back.
 pub fn finished_experiment() -> TestLab {
     let mut page = TestLab::at("is-it-really-dead");
-    let first = reach_task_after(&mut page, 0);
-    act(&mut page, &["$ kill 7001"]);
-
-    reach_task_after(&mut page, first);
+    reach_task_after(&mut page, 0);
     act(&mut page, &["$ kill 7002"]);
     page.shown(RequestKind::Level(LevelRequest::Undo));
     act(&mut page, &["$ cut 7004 <-> 7001"]);

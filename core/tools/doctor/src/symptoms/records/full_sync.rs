@@ -105,7 +105,7 @@ records! {
         sign Log(
             rule(
                 &[BacklogMissed],
-                risk(Problem::BACKLOG_MISSED, "when-is-a-write-safe")
+                risk(Problem::BACKLOG_MISSED, "a-server-comes-back")
                     .certain(Cause::BACKLOG_TOO_SHORT)
                     .advice(Advice::BACKLOG),
             )
