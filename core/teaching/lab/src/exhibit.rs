@@ -19,9 +19,10 @@ use crate::response::LabResult;
 use crate::view_state::ViewCursor;
 use crate::{ViewState, Viewpoint, Workspace};
 
-/// The frames on the way to a moment. The learner has seen that run, but not Redis beside it.
+/// The frames on the way to a moment of a run that the learner has seen.
 const FRAMES: u64 = 16;
-const FRAMES_BESIDE_REDIS: u64 = 40;
+/// The frames of a run that is new to them: that of Redis, or of a repair.
+const FRAMES_OF_NEW_RUN: u64 = 40;
 /// The display time of such a frame, in ms, and the least simulated time between two.
 const FRAME_MS: u32 = 100;
 const STRIDE_MIN: SimDuration = SimDuration::from_millis(50);
@@ -37,6 +38,8 @@ pub struct ExhibitState {
     pub pointed: Vec<Pointed>,
     /// The time since the latest move; `None` before the first.
     pub since_move: Option<SimDuration>,
+    /// The 1-based number of that move, if the run has several.
+    pub move_number: Option<usize>,
     /// Whether this is the run of the author's solution, because the learner's lacks the moment.
     pub is_substitute: bool,
     /// The broken design under the same fault, beside a repair.
@@ -118,7 +121,7 @@ impl Workspace {
         open.workspace.locale = self.locale;
 
         match request {
-            RunRequest::Cursor(CursorRequest::Advance) if open.is_moment() => open.advance(),
+            RunRequest::Cursor(CursorRequest::Advance) => open.advance(),
             RunRequest::Cursor(request) => {
                 open.workspace.previous = None;
                 if let Err(refusal) = open.workspace.move_by(*request, viewpoint) {
@@ -151,7 +154,7 @@ impl Workspace {
             level.block = if is_held { open.focus.block() } else { player.block() };
             level.actions = player.actions().len();
             level.replay_from = shown.replay_from;
-            level.frame_ms = level.frame_ms.filter(|_| !open.is_moment()).or(Some(FRAME_MS));
+            level.frame_ms = Some(FRAME_MS);
         }
         if let Some(experiment) = &mut shown.experiment {
             experiment.redis =
@@ -162,11 +165,13 @@ impl Workspace {
         }
 
         let at = open.workspace.cursor.at;
+        let latest = open.moves.iter().rposition(|&made| made <= at);
         shown.exhibit = Some(ExhibitState {
             focus: open.focus,
             is_looking_back: player.is_looking_back(),
             pointed: if shown.is_caught_up { open.pointed.clone() } else { Vec::new() },
-            since_move: open.moves.iter().rfind(|&&made| made <= at).map(|&made| at.since(made)),
+            since_move: latest.map(|index| at.since(open.moves[index])),
+            move_number: latest.filter(|_| open.moves.len() > 1).map(|index| index + 1),
             is_substitute: open.is_substitute,
             original: open.original_side().map(Arc::new),
         });
@@ -195,10 +200,11 @@ impl OpenExhibit {
         block.moment().is_some_and(|moment| moment.shows_redis)
     }
 
-    /// Shows the next frame on the way to the moment. A long wait takes no longer than a short one.
+    /// Shows the next frame on the way to the end. A long wait takes no longer than a short one.
     fn advance(&mut self) {
         let length = self.workspace.player.session().ends_at().since(self.from);
-        let frames = if self.shows_redis() { FRAMES_BESIDE_REDIS } else { FRAMES };
+        let is_seen = self.is_moment() && !self.shows_redis();
+        let frames = if is_seen { FRAMES } else { FRAMES_OF_NEW_RUN };
         let stride = SimDuration::from_micros(length.micros() / frames + 1).max(STRIDE_MIN);
 
         let workspace = &mut self.workspace;

@@ -51,6 +51,11 @@ impl Words {
                 let node = Arg::Node(peer);
                 Words::new(Tone::Warn, message!("{node} is silent", node))
                     .or(message!("{node}?", node))
+                    .then(message!(
+                        "for {waited} of {timeout}",
+                        waited = crate::duration(waited.min(timeout)),
+                        timeout = crate::duration(timeout)
+                    ))
                     .timed(waited.millis(), timeout.millis())
             }
             Belief::Suspects { peer, agreeing, masters } => {

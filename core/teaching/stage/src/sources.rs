@@ -113,6 +113,11 @@ pub struct Sources<'a> {
 }
 
 impl<'a> Sources<'a> {
+    /// `epoch`, unless the lesson hides epochs.
+    pub(crate) fn shown_epoch(&self, epoch: u64) -> Option<u64> {
+        (!self.staging.hides_epochs).then_some(epoch)
+    }
+
     /// The sources of a picture without arrows, highlights or any other optional part.
     pub fn new(
         snapshot: &Snapshot<'a>,

@@ -2,7 +2,7 @@
 
 use hashslot_core::base::Layer;
 use hashslot_core::lab::level::LevelRequest;
-use hashslot_core::lab::{BuiltinLesson, Lab, Request, RequestKind, ResponseKind, ViewState};
+use hashslot_core::lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::RunnerRequest;
 use hashslot_core::sim::Session;
 use hashslot_lesson::Pause;
@@ -32,14 +32,6 @@ impl Viewer {
         let mut lab = Lab::new();
         let open = RequestKind::OpenText { file: "t.md".to_owned(), source: source.to_owned() };
         let shown = state_in(answer(&mut lab, open));
-        Viewer { lab, lesson: Lesson::parse("t.md", source).unwrap(), shown }
-    }
-
-    /// Opens a built-in lesson by its name, so that its link does not contain the text.
-    pub fn of_builtin(id: &str) -> Viewer {
-        let mut lab = Lab::new();
-        let shown = state_in(answer(&mut lab, RequestKind::Open { lesson: id.to_owned() }));
-        let source = BuiltinLesson::find(id).unwrap().source;
         Viewer { lab, lesson: Lesson::parse("t.md", source).unwrap(), shown }
     }
 

@@ -57,7 +57,7 @@ pub fn revisit(client: &LabClient, moment: Option<usize>) -> Callback<MouseEvent
     Callback::from(move |_| client.act(request.clone()))
 }
 
-/// Renders the button that leads to the moment `before`.
+/// Renders the button that leads to the moment `before`. It follows Next, which so keeps its place.
 pub fn back_button(client: &LabClient, before: Option<usize>) -> Html {
     html! {
         if before.is_some() {
@@ -92,9 +92,9 @@ pub fn MomentText(&Props { ref text, look, neighbours, pictured }: &Props) -> Ht
             </div>
             if own.is_some_and(|it| it.is_looking_back) {
                 <p class="go-on">
-                    { back_button(&client, before) }
                     <button id="moment-on" class="primary" type="button"
                         onclick={revisit(&client, after)}>{ t!("Next \u{2192}") }</button>
+                    { back_button(&client, before) }
                 </p>
             }
         </>

@@ -103,9 +103,9 @@ pub fn NextAction(props: &Props) -> Html {
         let (back, client) = (back_button(&client, props.before), client.clone());
         html! {
             <p class="go-on">
-                { back }
                 <button id="primary" class={classes!("primary", class)} type="button" data-once=""
                     onclick={move |_| act(&client)}>{ label }</button>
+                { back }
             </p>
         }
     };

@@ -146,7 +146,10 @@ fn note(lesson: &Lesson, shown: &ViewState) -> Option<String> {
         (_, Focus::Moment(look)) if lesson.is_immediate_moment(look) => return None,
         (None, _) => t!("Replay: before the fault"),
         (Some(time), _) if exhibit.is_substitute => t!("Our solution: after {time}", time),
-        (Some(time), _) => t!("Replay: {time} after your move", time),
+        (Some(time), _) => match exhibit.move_number {
+            Some(number) => t!("Replay: {time} after move {number}", time, number),
+            None => t!("Replay: {time} after your move", time),
+        },
     })
 }
 

@@ -190,7 +190,11 @@ impl Lesson {
         let found = diagnostics.finish();
         match (front, found.is_empty()) {
             (Some(front), true) => {
-                Ok(Lesson { file: file.to_owned(), source: source.to_owned(), front, blocks })
+                let (file, source) = (file.to_owned(), source.to_owned());
+                let mut lesson = Lesson { file, source, front, blocks };
+                lesson.front.staging.hides_epochs =
+                    lesson.has_experiments() && !lesson.source.to_lowercase().contains("epoch");
+                Ok(lesson)
             }
             _ => Err(slips::explain(file, source, found)),
         }

@@ -25,6 +25,10 @@ pub struct Staging {
     /// Whether the stage hides nothing during a prediction: `covers: none`.
     #[serde(default)]
     pub is_uncovered: bool,
+    /// Whether votes and crowns are drawn without their epochs, as in a chapter that never says
+    /// "epoch". A learner would take the number on a vote for a count.
+    #[serde(default)]
+    pub hides_epochs: bool,
 }
 
 /// The maximum length of a display name, in characters, so that it fits on a card.
@@ -42,6 +46,7 @@ pub(super) fn read(
     diagnostics: &mut Diagnostics,
 ) -> Result<Staging, SettingsError> {
     Ok(Staging {
+        hides_epochs: false,
         is_uncovered: has_word(settings, ("covers", "none"), diagnostics)?,
         layers: settings.text("layers")?.map(|written| read_layers(&written, diagnostics)),
         follow: settings.text("follow")?.map(|keys| split_list(&keys.value)).unwrap_or_default(),

@@ -64,8 +64,8 @@ fn epoch(sources: &Sources, crown: &Crown, base: Point, labels: &mut Labels) -> 
         return None;
     }
 
-    let (words, size) =
-        (sources.render(&message!("epoch {epoch}", epoch = crown.epoch)), labels.font);
+    let epoch = sources.shown_epoch(crown.epoch)?;
+    let (words, size) = (sources.render(&message!("epoch {epoch}", epoch)), labels.font);
     let width = sources.measure.width(Font::Bold, &words, size);
     let place = base.plus(SIZE.0 / 2.0 + 3.0 + width / 2.0, -size / 2.0 - 6.0);
     let centre = labels.place((width, size + 2.0), [place])?.centre();
@@ -78,6 +78,12 @@ pub fn tokens(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup
     let mut tokens: Vec<Element> = Vec::new();
 
     for election in elections.filter(|_| layout.density == Density::Cards) {
+        // A winner counts no further votes, so they would seem to be on their way for ever.
+        if election.tokens.iter().filter(|vote| vote.has_arrived).count() as u64 >= election.needed
+        {
+            continue;
+        }
+
         for vote in election.tokens.iter().filter(|vote| !vote.has_arrived) {
             let ends = layout.spots.get(&vote.voter).zip(layout.spots.get(&election.candidate));
             let Some((&from, &to)) = ends else { continue };
@@ -89,7 +95,7 @@ pub fn tokens(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup
             };
 
             let key = format!("{} {} {}", vote.voter, election.candidate, election.epoch);
-            let coin = token(Point::default(), TOKEN_RADIUS, election.epoch);
+            let coin = token(Point::default(), TOKEN_RADIUS, sources.shown_epoch(election.epoch));
             tokens.push(flying(key, (route.at(0.0), area.centre()), coin));
         }
     }

@@ -55,6 +55,10 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
     {
         return (name.clone(), row.value.clone());
     }
+    // A sample tile or the tokens say what is counted, and half a word would say less.
+    if row.count.is_some() || matches!(row.kind, Kind::Votes { .. }) {
+        return (row.count.map(|count| count.to_string()).unwrap_or_default(), String::new());
+    }
     // A count says more than the verdict on it, and a question more than that it is hidden.
     if matches!(row.kind, Kind::Count | Kind::Covered) {
         return (measure.choose(name_font, &[&row.name, short], size, room), String::new());

@@ -70,9 +70,13 @@ pub(crate) fn strokes_of_x(centre: Point, side: f64) -> String {
     format!("M{} {}l{side} {side}m0-{side}l-{side} {side}", px(corner.x), px(corner.y))
 }
 
-/// A vote: a coin with the number of its epoch.
-pub(crate) fn token(centre: Point, radius: f64, epoch: u64) -> Element {
-    let number = if epoch < 100 { epoch.to_string() } else { String::new() };
+/// A vote: a coin with the number of its epoch, or else with a tick.
+pub(crate) fn token(centre: Point, radius: f64, epoch: Option<u64>) -> Element {
+    let number = match epoch {
+        Some(epoch @ ..100) => epoch.to_string(),
+        Some(_) => String::new(),
+        None => "\u{2713}".to_owned(),
+    };
     let size = (radius * 1.25).round().max(11.0);
     let label = text(&number, Font::Bold, size, centre, "middle");
     group(&["token"]).child(circle(&[], centre, radius)).child(label)

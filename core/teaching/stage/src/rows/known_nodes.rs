@@ -14,6 +14,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     // then listed even for a node that knows all others.
     let is_subject = !sources.layers.has(Layer::Opinions)
         && !sources.layers.has(Layer::Channels)
+        && !sources.layers.has(Layer::Shop)
         && !sources.has_network();
     // Among keys, a table that has no gap would only look like more keys.
     let is_complete = scene.opinions.knows.len() + 1 >= all.len();

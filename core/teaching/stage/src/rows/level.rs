@@ -21,7 +21,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage, scene: &NodeScene) -> Vec<Row
     }
 
     let election = sources.scene.things.election_of(node.port).filter(|_| sources.is_plain());
-    let mut rows = Vec::from_iter(election.map(votes));
+    let mut rows = Vec::from_iter(election.map(|it| votes(sources, it)));
     if node.truth == ProcessStatus::Gone {
         return rows;
     }
@@ -66,10 +66,11 @@ fn write_limits(scene: &NodeScene) -> Option<[Row; 2]> {
 }
 
 /// The tokens that a candidate has received.
-fn votes(&Election { epoch, needed, ref tokens, .. }: &Election) -> Row {
+fn votes(sources: &Sources, &Election { epoch, needed, ref tokens, .. }: &Election) -> Row {
     let votes = (tokens.iter().filter(|token| token.has_arrived).count() as u64).min(needed);
     let long = plural!(needed, "{votes} of {count} vote", "{votes} of {count} votes", votes);
 
+    let epoch = sources.shown_epoch(epoch);
     let kind = Kind::Votes { arrived: votes as u32, needed: needed as u32, epoch };
     Row::new(kind, 1, long, None).or(message!("votes"))
 }

@@ -236,6 +236,6 @@ fn tally(epoch: u64, votes: u64, needed: u64) -> Row {
         "has {count} votes, needs {needed}",
         needed
     );
-    let kind = Kind::Votes { arrived: votes as u32, needed: needed as u32, epoch };
+    let kind = Kind::Votes { arrived: votes as u32, needed: needed as u32, epoch: Some(epoch) };
     Row::new(kind, 1, name, None).or(message!("votes"))
 }

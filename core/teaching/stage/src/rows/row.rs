@@ -10,6 +10,8 @@ pub struct Row {
     pub name: Message,
     /// Replaces `name` on a narrow card.
     pub short: Option<Message>,
+    /// The number that stands in for a name that does not fit even in short.
+    pub count: Option<u64>,
     pub value: Option<Message>,
     /// A key's quoted string value, shown instead of `value` on a narrow card. Strings can be
     /// truncated safely, unlike sizes: `10…` for `10 MB` would mislead.
@@ -27,6 +29,7 @@ pub struct RenderedRow {
     pub kind: Kind,
     pub name: String,
     pub short: String,
+    pub count: Option<u64>,
     pub value: String,
     pub quoted: String,
     /// The note on the further keys for which the card has no room.
@@ -54,7 +57,7 @@ pub enum Kind {
     Crosses(u32),
     /// A name, followed by a token for each vote that has `arrived` in `epoch`, and by empty places
     /// for the others that are `needed`.
-    Votes { arrived: u32, needed: u32, epoch: u64 },
+    Votes { arrived: u32, needed: u32, epoch: Option<u64> },
     /// A tile, followed by its meaning.
     Legend(TileState),
     /// An entry of a node's table, in the colour of that peer's shard.
@@ -118,6 +121,7 @@ impl Row {
             kind,
             name,
             short: None,
+            count: None,
             value,
             quoted: None,
             tone: Tone::Plain,
@@ -163,6 +167,11 @@ impl Row {
         Row { short: Some(short), ..self }
     }
 
+    /// Lets the narrowest card show only the number in the name.
+    pub fn or_count(self, count: u64) -> Row {
+        Row { count: Some(count), ..self }
+    }
+
     /// Lets a narrow card show only the value.
     pub fn or_blank(self) -> Row {
         self.or(Message::verbatim(" "))
@@ -175,6 +184,7 @@ impl Row {
             kind: self.kind,
             name: self.name.render(locale),
             short: render(self.short),
+            count: self.count,
             value: render(self.value),
             quoted: render(self.quoted),
             more_keys: String::new(),

@@ -46,7 +46,8 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     // In a task, the count of all keys gives way to that of the keys in trouble.
     let has_legend = sources.is_plain() && rows.iter().any(|it| matches!(it.kind, Kind::Legend(_)));
     if is_alive && !has_legend && !sources.layers.has(Layer::Keys) {
-        rows.push(Row::new(Kind::Legend(TileState::Held), 19, key_count(node.keys), None));
+        let row = Row::new(Kind::Legend(TileState::Held), 19, key_count(node.keys), None);
+        rows.push(row.or_count(node.keys));
     }
     rows
 }
@@ -64,12 +65,8 @@ fn legends(tiles: &NodeTiles) -> Vec<Row> {
     }
     if let count @ 1.. = tiles.uncopied {
         let long = message!("{count} without a copy", count);
-        rows.push(legend(
-            TileState::Uncopied,
-            Tone::Warn,
-            long,
-            message!("no copy: {count}", count),
-        ));
+        let short = message!("no copy: {count}", count);
+        rows.push(legend(TileState::Uncopied, Tone::Warn, long, short).or_count(count));
     }
     if tiles.held.iter().any(|tile| tile.state == TileState::Unconfirmed) {
         let long = message!("no copy, so no OK");
@@ -103,7 +100,7 @@ fn losses(sales: &ServerSales) -> Vec<Row> {
     }
     let long = plural!(count, "lost {count} confirmed order", "lost {count} confirmed orders");
     let tag = Row::new(Kind::Legend(TileState::Lost), 1, long, None).toned(Tone::Bad);
-    let tag = tag.or(message!("lost {count}", count));
+    let tag = tag.or(message!("lost {count}", count)).or_count(count);
     let example = |key| {
         let state = Some(message!(context "orders": "lost"));
         Row::new(Kind::Key("absent lost"), 13, verbatim(key), state)

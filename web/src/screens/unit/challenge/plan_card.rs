@@ -38,9 +38,9 @@ impl ChallengeView<'_> {
                     <ul class="goals">{ for goals }</ul>
                 </section>
                 { self.next_question() }
+                { for choices }
                 { self.moves_on_servers() }
                 <Controls task={task.clone()} shown={shown.clone()} />
-                { for choices }
                 <p class="buttons level-buttons">
                     if self.is_prepared() {
                         { finish("open-shop", t!("Open the shop")).enabled(is_open).primary() }
