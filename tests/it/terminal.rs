@@ -165,6 +165,28 @@ fn a_challenge_keeps_its_stars_in_view_and_names_what_was_chosen() {
 }
 
 #[test]
+fn a_chapter_shows_each_moment_of_the_own_run_and_plays_a_wrong_repair() {
+    let (mut window, mut shown) = Window::open(&["run", "is-it-really-dead"]);
+    while !shown.contains("Your task") {
+        shown = window.send("\r");
+    }
+
+    // The chapter's solution cuts another link.
+    shown = window.send("cut between 7005 7002\r");
+    let mut moments = Vec::new();
+    while !shown.contains("1. Wait three times as long") {
+        shown = window.send("\r");
+        moments.extend(shown.lines().filter(|it| it.contains("after your move")).map(String::from));
+        assert!(moments.len() <= 3, "{shown}");
+    }
+    let are_lost = moments.iter().map(|line| !line.ends_with(" 0 lost."));
+    assert_eq!(Vec::from_iter(are_lost), [false, false, true], "{moments:?}");
+
+    shown = window.send("1\r");
+    assert!(shown.contains("Your cut | fails") && shown.contains("takes over"), "{shown}");
+}
+
+#[test]
 fn a_dumb_terminal_gets_no_escape_sequence() {
     let (mut master, mut child) = spawn(&["test", "level-1", "level-2"], "dumb");
 

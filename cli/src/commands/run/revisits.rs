@@ -72,10 +72,13 @@ impl Play {
             let fault = repairs.faults[cell.fault].label.plain_text();
             let result = if holds { "holds" } else { "fails" };
             let session = exhibit.player.session();
-            let mut lines = vec![format!("{repair} | {fault} | {result}. {}", counts(session))];
-            lines.extend(results.reason(repairs, cell).map(|reason| reason.plain_text()));
+            let lines = vec![format!("{repair} | {fault} | {result}"), counts(session)];
             self.screen.show(&Item::Printed { lines })?;
             self.draw_run(session)?;
+            if let Some(reason) = results.reason(repairs, cell) {
+                let line = repairs.options[cell.repair].line;
+                self.screen.show(&Item::Prose { line, text: Prose(reason.clone()) })?;
+            }
 
             cell.fault += 1;
             if !results.is_open(repairs, cell) {
@@ -94,9 +97,14 @@ impl Play {
 fn when(exhibit: &Exhibit) -> String {
     let now = exhibit.player.session().now();
     let whose = if exhibit.is_substitute { "the solution's" } else { "your" };
-    match exhibit.moves.iter().rfind(|&&made| made <= now) {
-        Some(&made) => format!("{} after {whose} move.", format_ms(now.since(made).millis())),
-        None => format!("Before {whose} first move."),
+    let Some(latest) = exhibit.moves.iter().rposition(|&made| made <= now) else {
+        return format!("Before {whose} first move.");
+    };
+
+    let time = format_ms(now.since(exhibit.moves[latest]).millis());
+    match exhibit.moves.len() {
+        1 => format!("{time} after {whose} move."),
+        _ => format!("{time} after {whose} move {}.", latest + 1),
     }
 }
 
