@@ -5,8 +5,8 @@
 /** The level whose stage is shown while the wasm module loads. */
 export const FIRST_LEVEL = "one-server-is-too-small";
 
-/** The README's animation: a chapter, and the cable of a replica whose cut breaks its design. */
-export const EXPERIMENT = { lesson: "is-it-really-dead", replica: 7004, cable: "7001 7004" };
+/** The README's animation: a chapter, the cut that breaks its design, and the repair of Redis. */
+export const EXPERIMENT = { lesson: "is-it-really-dead", replica: 7004, cable: "7001 7004", repair: 2 };
 
 /** The screenshot of the Why panel. */
 export const FAILOVER = { lesson: "first-five-minutes", says: /7004 is now master/ };

@@ -9,7 +9,7 @@ const FRAME_DELAYS_MS = Array.from({ length: 1451 }, (_, index) => 50 + index);
 const FRAMES_MAX = 500;
 
 /**
- * Breaks the chapter's design, and captures each frame in which Redis plays beside it.
+ * Breaks the chapter's design, and captures each frame in which Redis's rule repairs it.
  * @template T
  * @param {import("playwright-core").Browser} browser
  * @param {string} origin
@@ -37,20 +37,18 @@ export async function playExperiment(browser, origin, options, capture) {
   const frames = [];
   const shoot = async () => frames.push({ picture: await capture(page), ms: await tick() });
 
-  // The first task shows that the design works when a master really dies.
   await page.waitForSelector("#stage .node");
   await playOut(tick);
-  await page.click(".tone-call");
-  await playOut(tick);
-  await page.click("#primary.return");
-  await playOut(tick);
-
   await page.click(`#stage .node[data-port='${EXPERIMENT.replica}'] .port`);
   await page.click(`#stage [data-link='${EXPERIMENT.cable}'] .scissors`);
   await playOut(tick);
 
-  // Redis appears once the design is broken, so only a second viewing shows both in motion.
-  await page.getByRole("button", { name: "Watch again" }).click();
+  // The moments of the run come first. The repair then plays beside the broken design.
+  while (!(await page.isVisible(".repairs.open"))) {
+    await page.click("#read-on, #primary");
+    await playOut(tick);
+  }
+  await page.click(`[data-cell='${EXPERIMENT.repair} 0']`);
   await page.mouse.move(0, 0);
   await page.evaluate(() => document.activeElement.blur());
   await page.waitForSelector("main[data-playing=true]");

@@ -264,7 +264,8 @@ const started = new WeakSet();
  * @param {HTMLElement} root
  */
 export function start(root) {
-  if (started.has(root)) return;
+  // The lab can have replaced the figure while this script was loading.
+  if (started.has(root) || !root.isConnected) return;
   started.add(root);
   new LiveFigure(root);
 }

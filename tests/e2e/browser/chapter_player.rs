@@ -10,7 +10,7 @@ use hashslot_tests::browser::{InputDevice, key};
 use super::level_player::{AT_REST, Gesture, Player, gesture_of, press};
 
 const ACTIONS_MAX: usize = 100;
-const OPEN_TASK: &str = ".card.open #skip-task, #begin";
+const OPEN_TASK: &str = ".card.open #skip-task, #begin, #challenge.open";
 const OPEN_QUESTION: &str = ".lesson-block:last-child .card:has(.commit)";
 
 /// Plays the chapter that is open on the player's page.
@@ -30,7 +30,11 @@ pub async fn play_chapter(player: &Player, chapter: &BuiltinLesson) {
             let block = page.evaluate("return +document.querySelector('main').dataset.open;").await;
             let block = block.as_u64().unwrap() as usize;
             let gestures = solutions.remove(&block);
-            for gesture in gestures.unwrap_or_else(|| panic!("block {block} is still open")) {
+            let gestures = gestures.unwrap_or_else(|| panic!("block {block} is still open"));
+
+            // The button that leaves a result begins the challenge too.
+            let has_begun = player.has("#challenge.open").await;
+            for gesture in gestures.into_iter().skip(usize::from(has_begun)) {
                 println!("block {block}: {gesture:?}");
                 player.make(&gesture).await;
                 come_to_rest(player).await;

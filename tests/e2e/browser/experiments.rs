@@ -20,8 +20,21 @@ async fn is_visible(page: &Page, selector: &str) -> bool {
     page.evaluate(&script).await == true
 }
 
+/// Presses a control of a restored page, whose earlier text need not be read again.
+async fn press_again(page: &Page, selector: &str) {
+    page.click(selector).await;
+    page.settle().await;
+    page.tick_until_found("main[data-playing=false]").await;
+    page.wait_until_stable().await;
+}
+
+/// Plays one cell of the table of repairs.
+async fn try_repair(page: &Page, repair: usize, fault: usize) {
+    press(page, &format!("[data-cell='{repair} {fault}']")).await;
+}
+
 #[tokio::test]
-async fn a_learner_breaks_the_design_and_then_sees_redis_on_a_laptop_and_a_phone() {
+async fn a_learner_breaks_the_design_sees_why_and_repairs_it_on_a_laptop_and_a_phone() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let address = format!("{}#lesson=is-it-really-dead", server.url);
@@ -31,24 +44,75 @@ async fn a_learner_breaks_the_design_and_then_sees_redis_on_a_laptop_and_a_phone
         page.wait_for_text(".side.design .side-heading", "the replica decides alone").await;
         page.use_manual_clock().await;
         watch(&page).await;
-        press(&page, ".tone-call").await;
-        page.wait_for_text("#stage", "took over").await;
-        assert!(!page.has(".side.redis, .side-tabs").await);
-        press(&page, "#primary.return").await;
 
-        // A click on a server shows all its cables, and a click on one of them cuts it.
-        assert!(!page.has(&scissors(7000, 7004)).await);
-        page.click(&format!("{} .port", node(7004))).await;
-        page.find(&scissors(7000, 7004)).await;
+        // A click on a server shows all its cables, and a click on one of them cuts it. The
+        // chapter's solution cuts another link.
+        assert!(!page.has(&scissors(7000, 7005)).await);
+        page.click(&format!("{} .port", node(7005))).await;
+        page.find(&scissors(7000, 7005)).await;
         assert!(!page.has(".stage-menu").await);
-        page.click(&scissors(7001, 7004)).await;
-        watch(&page).await;
-        page.wait_for_text(".lab", "With the same steps, Redis lost 0.").await;
-        if screen == Screen::PHONE {
-            page.wait_for_text(".side-tabs", "Redis: 0 lost").await;
-            page.click("#show-redis").await;
+        press(&page, &scissors(7002, 7005)).await;
+        assert!(!page.has(".side.redis, .side-tabs, .moment").await);
+
+        // Each paragraph has its own moment of this run, and lights what it speaks of.
+        press(&page, "#primary").await;
+        page.wait_for_text(".moment.pictured", "its timer").await;
+        page.wait_for_text(".lab", "after your move").await;
+        assert!(page.has("#stage .halo").await && !page.has("#stage .spotlight").await);
+        press(&page, "#primary").await;
+        assert!(page.has("#stage .spotlight .halo").await, "the master's card is lit");
+        page.screenshot(&format!("moment-{}", screen.width)).await;
+        assert_eq!(page.audit("a moment").await, [""; 0]);
+        press(&page, "#moment-back").await;
+        page.wait_for_text(".moment.pictured", "its timer").await;
+        for control in ["#moment-on", "#primary", "#primary"] {
+            press(&page, control).await;
         }
-        page.wait_for_text("#redis-stage", "hear 7001").await;
+
+        try_repair(&page, 0, 0).await;
+        page.wait_for_text(".repairs .outcome", "takes over anyway").await;
+        assert!(!page.has("[data-cell='0 1']").await);
+        page.screenshot(&format!("repair-{}", screen.width)).await;
+        assert_eq!(page.audit("a repair").await, [""; 0]);
+        page.assert_fits().await;
+
+        // The results outlast a reload, and the rule is named only after the last fault.
+        try_repair(&page, 2, 0).await;
+        try_repair(&page, 2, 1).await;
+        page.reload().await;
+        page.find(".fails[data-cell='0 0']").await;
+        page.use_manual_clock().await;
+        assert!(page.has(".repairs.open").await);
+        press_again(&page, "[data-cell='2 2']").await;
+        page.wait_for_text("main", "You have found the rule of Redis").await;
+        page.assert_clean().await;
+
+        page.evaluate("localStorage.clear();").await;
+        page.goto("about:blank").await;
+    }
+}
+
+#[tokio::test]
+async fn redis_is_shown_beside_a_design_at_its_moment_on_a_laptop_and_a_phone() {
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let mut twin = Twin::of_lesson("is-it-really-dead");
+    twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Quiz { .. }));
+    let address = format!("{}#{}", server.url, twin.link());
+
+    for screen in [Screen { width: 1366, height: 768 }, Screen::PHONE] {
+        let page = browser.open(&address, screen, Theme::Light).await;
+        page.find(".quiz").await;
+        page.use_manual_clock().await;
+        for control in [".quiz input[value='2']", ".commit", ".continue", ".level .choices button"]
+        {
+            press_again(&page, control).await;
+        }
+        page.wait_for_text(".moment.pictured", "six masters").await;
+        assert!(!page.has(".side.redis, .side-tabs").await);
+
+        press_again(&page, "#primary").await;
+        assert!(is_visible(&page, "#redis-stage").await);
         assert_eq!(is_visible(&page, "#stage").await, screen != Screen::PHONE);
         page.screenshot(&format!("experiment-{}", screen.width)).await;
         assert_eq!(page.audit("an experiment").await, [""; 0]);
@@ -68,19 +132,21 @@ async fn a_learner_takes_their_own_cut_to_real_redis() {
 
     for screen in [Screen { width: 1366, height: 768 }, Screen::PHONE] {
         let page = browser.open(&address, screen, Theme::Light).await;
-        page.find(".tone-call").await;
+        page.find(&node(7005)).await;
         page.use_manual_clock().await;
         watch(&page).await;
-        press(&page, ".tone-call").await;
-        press(&page, "#primary.return").await;
-        assert!(!page.has("#replay-moves").await, "the second experiment has no moves yet");
+        assert!(!page.has("#replay-moves").await, "the experiment has no moves yet");
 
         // This cuts 7005 from its master 7002, which is not the chapter's solution.
         page.click(&format!("{} .port", node(7005))).await;
         page.click(&scissors(7002, 7005)).await;
         watch(&page).await;
+        for control in ["#primary", "#primary", "#primary", "#primary", "#skip-task"] {
+            assert!(!page.has("#replay-moves").await, "the offer waits for the last moment");
+            press(&page, control).await;
+        }
         page.find("#replay-moves").await;
-        assert!(page.has_focus("#primary.return").await);
+        assert!(page.has_focus("#primary").await);
         let fits = "return document.activeElement.getBoundingClientRect().right <= innerWidth;";
         assert_eq!(page.evaluate(fits).await, true, "the button that goes on is cut off");
         page.tab_back_to("#replay-moves").await;
@@ -105,7 +171,7 @@ async fn a_learner_takes_their_own_cut_to_real_redis() {
         page.press(key::ESCAPE).await;
         page.wait_for_value("return !document.querySelector('#replay-sheet') || null;").await;
         assert!(page.has_focus("#replay-moves").await);
-        press(&page, "#primary.return").await;
+        press(&page, "#primary").await;
         assert!(!page.has("#replay-moves").await, "the moves were taken back");
         page.assert_clean().await;
 
@@ -157,12 +223,13 @@ async fn a_rule_is_switched_off_in_the_sandbox_and_stays_off_after_a_reload() {
 }
 
 #[tokio::test]
-async fn a_figure_in_the_column_of_a_wide_screen_draws_both_sides() {
+async fn a_figure_on_the_stage_of_a_wide_screen_draws_both_sides() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let address = format!("{}#{}", server.url, Twin::of_text(FIGURE).link());
     let page = browser.open(&address, Screen::DESKTOP, Theme::Light).await;
 
+    page.click("#primary.to-figure").await;
     page.wait_for_text(".live-sentence", "Redis lost 0.").await;
     assert!(is_visible(&page, ".live-canvas .side.design").await);
     assert!(is_visible(&page, ".live-canvas .side.redis").await);

@@ -165,7 +165,7 @@ async fn a_link_to_the_result_of_a_goal_still_shows_that_result() {
     let page = browser.open(&address, Screen::LAPTOP, Theme::Light).await;
     page.use_manual_clock().await;
 
-    page.wait_for_text(".go-on", "Take my moves back").await;
+    page.wait_for_text(".go-on", "Next").await;
     page.open_steps().await;
     page.wait_for_text("#clock", "since cut").await;
     page.click("#primary.return").await;

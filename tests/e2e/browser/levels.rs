@@ -149,7 +149,7 @@ async fn a_lost_star_is_explained_and_shown_and_won_in_the_next_try() {
     page.wait_for_text("#finale", "Each rule is there for one fault").await;
     assert_eq!(page.audit("finale").await, Vec::<String>::new());
     let text = page.evaluate("return document.querySelector('#stars-text').value;").await;
-    assert!(text.as_str().unwrap().contains("3 of 36 stars\n☆☆☆ ☆☆☆ ☆☆☆ ☆☆☆ ☆☆☆ ★★★\n"), "{text}");
+    assert!(text.as_str().unwrap().contains("3 of 54 stars\n☆☆☆ ☆☆☆ ☆☆☆ ☆☆☆ ☆☆☆ ★★★\n"), "{text}");
     page.escape().await;
     player.press(".top .to-course").await;
     page.wait_for_text("[data-key=a-server-dies] .star-row", "★★★").await;

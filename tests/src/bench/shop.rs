@@ -5,6 +5,7 @@
 
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{BUILTIN_LEVELS, Player, RequestKind};
+use hashslot_lesson::format::Block;
 use hashslot_lesson::task::ChallengeRequest;
 
 use super::{Goal, Measurement};
@@ -81,7 +82,10 @@ const WATCH_AGAIN: &str = "
 /// The frame rate of a design beside Redis, each with its shop.
 async fn measure_experiment(server: &CliServer) -> Option<Measurement> {
     let mut twin = Twin::of_lesson("is-it-really-dead");
-    twin.play_until(|shown| shown.lesson.verdicts.len() == 2);
+    let beside_redis = |block: &Block| block.moment().is_some_and(|moment| moment.shows_redis);
+    let look = twin.lesson().blocks.iter().position(beside_redis)?;
+    twin.play_until(|shown| shown.lesson.block > look);
+    twin.request(RequestKind::Level(LevelRequest::Revisit(Some(look))));
     twin.request(RequestKind::CatchUp);
 
     let (browser, url) = (Browser::start().await?, format!("{}#{}", server.url, twin.link()));

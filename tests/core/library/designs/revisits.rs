@@ -5,7 +5,9 @@ use hashslot_core::lab::{Player, RequestKind};
 use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_lab::exhibit::ExhibitState;
 use hashslot_lab::presentation::{Content, Opening, PresentRequest};
+use hashslot_lab::reading::{Collection, PageId};
 use hashslot_lesson::revisit::{Cell, Focus};
+use hashslot_pages::{Article, Options, Page, Site, Solutions};
 use hashslot_view::scene::things::{Pointed, TileState};
 
 use crate::moments::drawn::Viewer;
@@ -316,4 +318,19 @@ fn a_dead_end_starts_again_with_one_press_and_undo_repeats_no_advice() {
     level(&mut viewer, LevelRequest::Restart);
     assert_eq!(viewer.shown.level.as_ref().unwrap().actions, 0);
     assert!(viewer.shown.stage.faults.is_empty() && !viewer.shown.lesson.can_undo);
+}
+
+#[test]
+fn a_reading_page_has_the_picture_of_each_moment_and_the_results_of_the_repairs() {
+    let lesson = Lesson::parse("t.md", &source(&format!("{MOMENTS}\n{REPAIRS}"))).unwrap();
+    let article = Article::new(PageId::new(Collection::Course, "mine"), lesson);
+    let options = Options { solutions: Solutions::Shown, ..Options::default() };
+    let site = Site::of_course("Mine".into(), vec![article.clone()], options);
+    let page = String::from_utf8(site.render(Page::Article(&article)).remove(0).1).unwrap();
+
+    let pictures = page.split("<figure class=\"moment\"").skip(1);
+    let pictures = pictures.map(|rest| rest.split_once("</figure>").unwrap().0);
+    let shows = |picture: &str| (picture.contains("halo"), picture.contains("confirmed orders"));
+    assert_eq!(Vec::from_iter(pictures.map(shows)), [(true, false), (true, true), (true, false)]);
+    assert!(page.contains("Fooled.") && page.contains("Still fine."));
 }

@@ -177,7 +177,8 @@ fn Column(props: &ColumnProps) -> Html {
         _ => None,
     };
     let has_ending = is_over && lesson.challenge().is_none() && shown.incident.is_none();
-    let offers_replay = props.can_replay && is_own_pace && replay_offer::is_due(shown, revealed);
+    let offers_replay =
+        props.can_replay && is_own_pace && replay_offer::is_due(lesson, shown, revealed);
 
     let is_looking_back = pictured.is_some_and(|it| it.is_looking_back);
     let level = shown.level.as_ref();

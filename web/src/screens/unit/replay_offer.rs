@@ -1,15 +1,16 @@
 //! The link below a finished experiment, which offers to play its moves on real Redis.
 
+use hashslot_lesson::format::Block;
 use yew::prelude::*;
 
 use crate::browser::locale::t;
 use crate::lab::client::LabClient;
 use crate::lab::model::{Action, Sheet};
 use crate::lab::reveal::{Revealed, must_return};
-use crate::lab::{RunnerRequest, ViewState};
+use crate::lab::{Lesson, RunnerRequest, ViewState};
 
 /// Whether the picture shows the result of an experiment, and its replay would spoil nothing.
-pub fn is_due(shown: &ViewState, revealed: &Revealed) -> bool {
+pub fn is_due(lesson: &Lesson, shown: &ViewState, revealed: &Revealed) -> bool {
     let Some(experiment) = &shown.experiment else { return false };
     let state = &revealed.state;
 
@@ -17,7 +18,7 @@ pub fn is_due(shown: &ViewState, revealed: &Revealed) -> bool {
     let is_finished = experiment.block.is_some_and(|block| block < state.block);
 
     // Among moments and repairs, the offer waits for the last.
-    let is_revisiting = state.is_at_moment
+    let is_revisiting = lesson.blocks.get(state.block).is_some_and(Block::revisits)
         || matches!(state.ask, RunnerRequest::Task { .. }) && !must_return(state);
     let is_own_run = shown.exhibit.as_ref().is_none_or(|it| !it.is_looking_back);
 
