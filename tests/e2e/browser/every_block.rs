@@ -61,12 +61,17 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
         press(&page, "#primary.run").await;
         page.wait_for_text(".blocks", "7004> GET user:1\n\"alice\"").await;
 
-        // The figure takes the stage when it is asked for, and gives it back.
-        assert!(!page.has(".live-figure").await);
-        press(&page, "#primary.to-figure").await;
-        page.find(".figure-stage .live-figure").await;
-        press(&page, "#primary.from-figure").await;
-        assert!(!page.has(".live-figure").await);
+        // On a laptop, the figure takes the stage when it is asked for, and gives it back.
+        if screen == Screen::PHONE {
+            page.find(".blocks .live-figure").await;
+            watch(&page).await;
+        } else {
+            assert!(!page.has(".live-figure").await);
+            press(&page, "#primary.to-figure").await;
+            page.find(".figure-stage .live-figure").await;
+            press(&page, "#primary.from-figure").await;
+            assert!(!page.has(".live-figure").await);
+        }
 
         press(&page, "#begin").await;
         press(&page, &node(7000)).await;

@@ -56,7 +56,7 @@ async fn a_learner_breaks_the_design_sees_why_and_repairs_it_on_a_laptop_and_a_p
 
         // Each paragraph has its own moment of this run, and lights what it speaks of.
         press(&page, "#primary").await;
-        page.wait_for_text(".moment.pictured", "its timer").await;
+        page.wait_for_text(".moment.pictured", "this timer").await;
         page.wait_for_text(".lab", "after your move").await;
         assert!(page.has("#stage .halo").await && !page.has("#stage .spotlight").await);
         press(&page, "#primary").await;
@@ -64,7 +64,7 @@ async fn a_learner_breaks_the_design_sees_why_and_repairs_it_on_a_laptop_and_a_p
         page.screenshot(&format!("moment-{}", screen.width)).await;
         assert_eq!(page.audit("a moment").await, [""; 0]);
         press(&page, "#moment-back").await;
-        page.wait_for_text(".moment.pictured", "its timer").await;
+        page.wait_for_text(".moment.pictured", "this timer").await;
         for control in ["#moment-on", "#primary", "#primary"] {
             press(&page, control).await;
         }
@@ -149,7 +149,7 @@ async fn a_learner_takes_their_own_cut_to_real_redis() {
         assert!(page.has_focus("#primary").await);
         let fits = "return document.activeElement.getBoundingClientRect().right <= innerWidth;";
         assert_eq!(page.evaluate(fits).await, true, "the button that goes on is cut off");
-        page.tab_back_to("#replay-moves").await;
+        page.tab_to("#replay-moves").await;
         page.screenshot(&format!("replay-offer-{}", screen.width)).await;
 
         page.press(key::ENTER).await;

@@ -88,8 +88,8 @@ fn silence(stage: &Stage, scene: &Scene, master: &NodeOnStage) -> Option<Message
         {
             plural!(
                 agree,
-                "{count} master says that {node} has failed. {needed} must agree.",
-                "{count} masters say that {node} has failed. {needed} must agree.",
+                "{count} master says that {node} may be dead. {needed} must agree.",
+                "{count} masters say that {node} may be dead. {needed} must agree.",
                 node,
                 needed = quorum(masters)
             )

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use super::buttons::{Buttons, use_buttons};
 use super::exercise::instruction;
 use super::finished;
-use super::moment::revisit;
+use super::moment::{back_button, neighbours, revisit};
 use crate::browser::locale::t;
 use crate::lab::{Lesson, RequestKind, RunnerRequest, ViewState};
 use crate::widgets::exercise::repair::{outcome, sign};
@@ -54,6 +54,12 @@ pub fn RepairsCard(&Props { ref lesson, index, ref shown, ref verdict }: &Props)
     let is_open = verdict.is_none();
     let next = pictured.and_then(|cell| results.after(repairs, cell)).filter(|_| !is_playing);
     let is_looking_back = pictured.is_some() && exhibit.is_some_and(|it| it.is_looking_back);
+
+    // The table follows the last moment without a press, so it has that moment's way back.
+    let before = exhibit.filter(|it| !it.is_looking_back).and_then(|it| match it.focus {
+        Focus::Moment(look) => neighbours(lesson, look, index)[0],
+        Focus::Repair(_) => None,
+    });
     let skip = RequestKind::Level(LevelRequest::Skip);
     let skip = buttons.request("skip-task", t!(context "exercise": "Skip"), skip);
 
@@ -72,7 +78,10 @@ pub fn RepairsCard(&Props { ref lesson, index, ref shown, ref verdict }: &Props)
             if is_open || is_looking_back {
                 <p class="buttons">
                     if let Some(next) = next.filter(|_| is_open) { { table.next_button(next) } }
-                    if is_open { { skip.enabled(index == shown.lesson.block).quiet() } }
+                    if is_open {
+                        { back_button(&buttons.client, before) }
+                        { skip.enabled(index == shown.lesson.block).quiet() }
+                    }
                     if !is_open {
                         <button id="moment-on" class="primary" type="button"
                             onclick={revisit(&buttons.client, None)}>

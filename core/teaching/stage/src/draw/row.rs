@@ -10,6 +10,9 @@ use crate::{Font, Metrics, TextMeasure, hue_class};
 /// The minimum width in pixels of a range in a client's slot map, so that one slot is visible.
 const RANGE_WIDTH_MIN: f64 = 10.0;
 
+/// The minimum diameter of a vote's token, in pixels.
+const TOKEN_WIDTH_MIN: f64 = 14.0;
+
 /// Draws rows at the bottom of a card of this size, whose top left corner is the origin.
 pub fn rows(
     rows: &[RenderedRow],
@@ -101,14 +104,17 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
     );
     let inner = if is_boxed { metrics.padding * 0.6 } else { 0.0 };
     let radius = match row.kind {
-        Kind::Votes { .. } => area.height().min(24.0) / 2.0,
+        Kind::Votes { needed, .. } => {
+            let share = area.width() / f64::from(needed.max(1)) - 2.0;
+            area.height().min(24.0).min(share.max(TOKEN_WIDTH_MIN)) / 2.0
+        }
         _ => size * 0.55,
     };
     let pitch = 2.0 * radius + 2.0;
     let marks = match row.kind {
-        Kind::Crosses(count) | Kind::Votes { needed: count, .. } => {
-            count.min((area.width() * 0.6 / pitch) as u32)
-        }
+        Kind::Crosses(count) => count.min((area.width() * 0.6 / pitch) as u32),
+        // The tokens are counted, so the name gives way to them.
+        Kind::Votes { needed, .. } => needed.min(((area.width() + 0.5) / pitch) as u32),
         _ => 0,
     };
     let indent = if matches!(row.kind, Kind::Legend(_)) { size + 4.0 } else { 0.0 };

@@ -51,6 +51,7 @@ impl ChallengeView<'_> {
                         { finish("finish", t!("I am done")).enabled(is_open && has_moves).html() }
                     }
                     if let Some(text) = self.moves_left() { <b class="moves-left">{ text }</b> }
+                    if !challenge.choices.is_empty() { { button_to_choices() } }
                 </p>
                 { buttons.advice(&Exercise::of_task(task, level.note, &[])) }
                 { plan::list(t!("Your moves"), &state.plan) }
@@ -186,4 +187,17 @@ pub enum Look {
     Open,
     Earned,
     Missed,
+}
+
+/// Renders the arrow that scrolls to the choices. It is shown only while the buttons cover some.
+fn button_to_choices() -> Html {
+    let onclick = |_: MouseEvent| {
+        if let Ok(Some(challenge)) = gloo::utils::document().query_selector(".unit .challenge") {
+            challenge.scroll_into_view_with_bool(false);
+        }
+    };
+    html! {
+        <button class="to-choices" type="button" tabindex="-1" {onclick}
+            aria-label={t!("Show all choices")}>{ "\u{2193}" }</button>
+    }
 }
