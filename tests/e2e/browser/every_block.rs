@@ -63,7 +63,8 @@ async fn a_lesson_with_a_task_and_a_challenge_is_played_on_a_laptop_and_a_phone(
 
         // On a laptop, the figure takes the stage when it is asked for, and gives it back.
         if screen == Screen::PHONE {
-            page.find(".blocks .live-figure").await;
+            // It grows with its first frame, which would move the button below it.
+            page.tick_until_found(".blocks .live-figure[data-live]").await;
             watch(&page).await;
         } else {
             assert!(!page.has(".live-figure").await);

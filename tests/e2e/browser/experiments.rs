@@ -84,7 +84,7 @@ async fn a_learner_breaks_the_design_sees_why_and_repairs_it_on_a_laptop_and_a_p
         page.use_manual_clock().await;
         assert!(page.has(".repairs.open").await);
         press_again(&page, "[data-cell='2 2']").await;
-        page.wait_for_text("main", "You have found the rule of Redis").await;
+        page.wait_for_text("main", "That leaves the rule of Redis").await;
         page.assert_clean().await;
 
         page.evaluate("localStorage.clear();").await;

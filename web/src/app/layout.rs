@@ -276,7 +276,12 @@ impl Layout<'_> {
             },
             Sheet::ReplayMoves => {
                 let experiment = model.shown.as_ref().and_then(|shown| shown.experiment.as_ref());
-                let has_design = experiment.is_some_and(|it| !it.designs.is_redis());
+
+                // The picture can show a repair, but the moves were made on the task's design.
+                let task = experiment.and_then(|it| model.lesson.as_ref()?.task(it.block?));
+                let written = task.and_then(|task| task.experiment.as_ref()).map(|it| it.designs);
+                let designs = written.or(experiment.map(|it| it.designs));
+                let has_design = designs.is_some_and(|designs| !designs.is_redis());
                 html! { <ReplayMoves {has_design} /> }
             }
             Sheet::Sandbox(form) => html! {

@@ -21,7 +21,7 @@ pub struct Props {
 /// The dialog for the moves of the experiment on display. Its link is the one that Share shows.
 #[component]
 pub fn ReplayMoves(props: &Props) -> Html {
-    let title = t!("Try these moves on real Redis");
+    let title = t!("Try your moves on real Redis");
     let answer = use_answer(Some(query::link()), ());
 
     // The browser gives the focus back when a dialog is closed, but not when it is only removed.

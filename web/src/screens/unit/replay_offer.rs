@@ -34,7 +34,7 @@ pub fn view(client: &LabClient) -> Html {
     html! {
         <p class="aside">
             <button id="replay-moves" type="button" aria-haspopup="dialog" {onclick}>
-                { t!("Try these moves on real Redis") }
+                { t!("Try your moves on real Redis") }
             </button>
         </p>
     }
