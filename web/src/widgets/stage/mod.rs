@@ -222,7 +222,10 @@ pub fn StagePanel(props: &Props) -> Html {
 
     let drawing = picture.draw(&sources);
     let handlers = Handlers { on_node: Some(on_node.clone()), ..Handlers::default() };
-    // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel.
+    // On a narrow stage the corner has no room, so the buttons are in the toolbar's panel. They
+    // are there in a chapter too, whose text needs the faults that it has set up.
+    let is_chapter = props.lesson.as_ref().is_some_and(|lesson| lesson.has_experiments());
+    let are_in_panel = layout.is_narrow() || is_chapter;
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.stage, &client));
     let can_mesh = offers.is_none() && !is_side && mesh::is_possible(shown);
     // A partition is drawn as a line between the columns.
@@ -277,11 +280,11 @@ pub fn StagePanel(props: &Props) -> Html {
                 <Toolbar {layers} {initial} seen_by={shown.stage.seen_by} traffic={shown.traffic}
                     ports={Rc::new(shown.ports.clone())} {on_split} {offers_mesh}
                     has_chips={!props.is_calm && !layout.is_narrow()}>
-                    { for repairs(layout.is_narrow()) }
+                    { for repairs(are_in_panel) }
                 </Toolbar>
                 <Tools layout={layout.clone()} ports={shown.ports.clone()} is_cutting={is_splitting}
                     seen_by={shown.stage.seen_by}>
-                    { for repairs(!layout.is_narrow()) }
+                    { for repairs(!are_in_panel) }
                 </Tools>
             }
             if layers.has(Layer::Placement) {

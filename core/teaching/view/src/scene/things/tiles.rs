@@ -153,10 +153,9 @@ impl Reader<'_> {
 
             let is_copied = || copies.iter().any(|copy| record.has_order(copy, order));
             let state = match order.fate {
-                _ if !node.is_master() || copies.is_empty() || is_copied() => {
-                    self.resting_state(port, order.key.slot())
-                }
+                _ if !node.is_master() || is_copied() => self.resting_state(port, order.key.slot()),
                 OrderFate::Unconfirmed => TileState::Unconfirmed,
+                _ if copies.is_empty() => self.resting_state(port, order.key.slot()),
                 OrderFate::Confirmed | OrderFate::Lost => TileState::Uncopied,
             };
             uncopied += u64::from(state == TileState::Uncopied);
