@@ -1,7 +1,8 @@
 //! A design beside Redis on the page: in the chapter, in the sandbox and in a live figure.
 
+use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{RequestKind, ViewState};
-use hashslot_core::lesson::RunnerRequest;
+use hashslot_core::lesson::{Block, RunnerRequest};
 use hashslot_tests::browser::{
     Browser, FileServer, InputDevice, Page, SandboxUser, Screen, Theme, Twin, key,
 };
@@ -164,7 +165,12 @@ async fn a_learner_takes_their_own_cut_to_real_redis() {
         let command =
             page.evaluate("return document.querySelector('#replay-command').value;").await;
         let link = command.as_str().unwrap().strip_prefix("hashslot replay '").unwrap();
-        let restored = Twin::of_text(link.strip_suffix('\'').unwrap());
+        let mut restored = Twin::of_text(link.strip_suffix('\'').unwrap());
+
+        // The link opens at the repair. The moments are those of the learner's own run.
+        let look = restored.lesson().blocks.iter().position(Block::revisits);
+        restored.request(RequestKind::Level(LevelRequest::Revisit(look)));
+        restored.request(RequestKind::CatchUp);
         let ran = &restored.shown().level.as_ref().unwrap().ran;
         assert!(ran[0].step.contains("7005") && ran[0].step.contains("7002"), "{ran:?}");
 

@@ -6,6 +6,7 @@ use hashslot_core::lesson::{Lesson, RunnerRequest};
 use hashslot_lab::exhibit::ExhibitState;
 use hashslot_lab::presentation::{Content, Opening, PresentRequest};
 use hashslot_lab::reading::{Collection, PageId};
+use hashslot_lesson::claims::Claims;
 use hashslot_lesson::revisit::{Cell, Focus};
 use hashslot_pages::{Article, Options, Page, Site, Solutions};
 use hashslot_view::scene::things::{Pointed, TileState};
@@ -333,4 +334,15 @@ fn a_reading_page_has_the_picture_of_each_moment_and_the_results_of_the_repairs(
     let shows = |picture: &str| (picture.contains("halo"), picture.contains("confirmed orders"));
     assert_eq!(Vec::from_iter(pictures.map(shows)), [(true, false), (true, true), (true, false)]);
     assert!(page.contains("Fooled.") && page.contains("Still fine."));
+}
+
+#[test]
+fn a_replay_gets_the_learners_own_moves_after_the_repairs() {
+    let mut viewer = after_win(REPAIRS, &["$ cut 7005 <-> 7002"]);
+    assert!(play(&mut viewer, 2, 0) && play(&mut viewer, 2, 1));
+
+    let claims = Claims::of_own_experiment(viewer.lab.player().unwrap()).unwrap();
+    let steps = claims.tasks[0].run.as_ref().unwrap().moves.iter().flat_map(|it| &it.steps);
+    let moves = steps.filter(|step| !step.only_waits()).map(ToString::to_string);
+    assert_eq!(Vec::from_iter(moves), ["$ cut 7005 <-> 7002"]);
 }

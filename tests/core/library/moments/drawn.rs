@@ -22,7 +22,7 @@ pub const PHONE: Size = Size { width: 390.0, height: 340.0 };
 
 /// A lab with an open lesson, and the state that it has shown last.
 pub struct Viewer {
-    lab: Lab,
+    pub lab: Lab,
     pub lesson: Lesson,
     pub shown: ViewState,
 }
