@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use hashslot_figure::LiveFigure;
+use hashslot_lesson::format::{Block, Node};
 use maud::{Markup, html};
 
 use super::causes::causes;
@@ -31,6 +32,7 @@ pub fn article(site: &Site, article: &Article) -> Vec<File> {
         article,
         run: Run::new(lesson),
         moments: MomentRun::new(lesson),
+        has_moments: lesson.blocks.iter().any(Block::revisits),
         figures: Vec::new(),
         live_figures: Vec::new(),
         aliases,
@@ -90,6 +92,7 @@ struct Writer<'a> {
     /// The run of the article's own lesson.
     run: Run<'a>,
     moments: MomentRun<'a>,
+    has_moments: bool,
     /// The pages of the figures so far.
     figures: Vec<File>,
     /// The pages of the live figures, which have names instead of numbers.
@@ -126,6 +129,9 @@ impl Writer<'_> {
                 }
                 (prose::heading(site, *level, anchor, &prose::paragraph(site, inlines)))
             },
+            Part::Prose(Node::Paragraph(parts)) if self.has_moments => {
+                html! { p { (prose::pointing(site, parts)) } }
+            }
             Part::Prose(node) => prose::block(site, node),
             Part::Causes(errors) => causes(site, errors),
             Part::Steps(lab, steps) if lab.is_setup() => {

@@ -81,9 +81,25 @@ fn table(site: &Site, rows: &[Vec<Vec<Inline>>]) -> Markup {
 /// Renders a paragraph in the language of the site. Without a translation it is English, and
 /// marked.
 pub fn paragraph(site: &Site, english: &[Inline]) -> Markup {
+    translated(site, english, Fragments::Link)
+}
+
+/// Renders a paragraph of a moment or a repair, whose marked phrases point at the picture.
+pub fn pointing(site: &Site, english: &[Inline]) -> Markup {
+    translated(site, english, Fragments::Point)
+}
+
+/// The meaning of a link such as `#master`. In other texts, it leads to a heading of that name.
+#[derive(Clone, Copy, PartialEq)]
+enum Fragments {
+    Link,
+    Point,
+}
+
+fn translated(site: &Site, english: &[Inline], fragments: Fragments) -> Markup {
     match site.translation().paragraph(english) {
-        Some(translated) => inlines(site, &translated),
-        None => html! { span.untranslated lang="en" { (inlines(site, english)) } },
+        Some(translated) => inlines(site, &translated, fragments),
+        None => html! { span.untranslated lang="en" { (inlines(site, english, fragments)) } },
     }
 }
 
@@ -92,11 +108,12 @@ pub fn plain(site: &Site, english: &str) -> Markup {
     paragraph(site, &[Inline::Text(english.to_owned())])
 }
 
-fn inlines(site: &Site, parts: &[Inline]) -> Markup {
-    html! { @for part in parts { (inline(site, part)) } }
+fn inlines(site: &Site, parts: &[Inline], fragments: Fragments) -> Markup {
+    html! { @for part in parts { (inline(site, part, fragments)) } }
 }
 
-fn inline(site: &Site, part: &Inline) -> Markup {
+fn inline(site: &Site, part: &Inline, fragments: Fragments) -> Markup {
+    let inner = |parts: &[Inline]| inlines(site, parts, fragments);
     let link = |to: &str, text: Markup| match href(site, to) {
         Some(href) => html! { a href=(href) hreflang=[other_language(site, to)] { (text) } },
         None => text,
@@ -104,13 +121,15 @@ fn inline(site: &Site, part: &Inline) -> Markup {
     match part {
         Inline::Text(text) => html! { (text) },
         Inline::Code(code) => html! { code { (code) } },
-        Inline::Emphasis(parts) => html! { em { (inlines(site, parts)) } },
-        Inline::Strong(parts) => html! { strong { (inlines(site, parts)) } },
-        Inline::Struck(parts) => html! { s { (inlines(site, parts)) } },
-        Inline::Link { to, inlines: parts } if Pointer::of_link(to).is_some() => {
-            html! { span.pointer { (link(to, inlines(site, parts))) } }
+        Inline::Emphasis(parts) => html! { em { (inner(parts)) } },
+        Inline::Strong(parts) => html! { strong { (inner(parts)) } },
+        Inline::Struck(parts) => html! { s { (inner(parts)) } },
+        Inline::Link { to, inlines: parts }
+            if fragments == Fragments::Point && Pointer::of_link(to).is_some() =>
+        {
+            html! { span.pointer { (inner(parts)) } }
         }
-        Inline::Link { to, inlines: parts } => link(to, inlines(site, parts)),
+        Inline::Link { to, inlines: parts } => link(to, inner(parts)),
         Inline::Image { from, about } if from.starts_with("data:image/") => {
             html! { img src=(from) alt=(about); }
         }

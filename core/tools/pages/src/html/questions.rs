@@ -1,10 +1,10 @@
 //! The predictions, quizzes and tasks of a lesson, to read. An answer is folded, so that the reader
 //! can think first.
 
-use hashslot_lesson::format::{Markdown, Predict, Quiz, Repairs};
+use hashslot_lesson::format::{Markdown, Node, Predict, Quiz, Repairs};
 use maud::{Markup, html};
 
-use super::prose::{blocks, phrase};
+use super::prose::{blocks, phrase, pointing};
 use super::transcript::commands;
 use crate::Site;
 
@@ -49,7 +49,7 @@ pub fn repairs(site: &Site, text: &Markdown, repairs: &Repairs) -> Markup {
                         } @else {
                             b { (t!(site, "\u{2717} fails")) }
                         }
-                        br; (phrase(site, &expected.reason))
+                        br; (reason(site, &expected.reason))
                     }
                 }
             }
@@ -72,4 +72,12 @@ pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Markup {
 
 fn card(site: &Site, label: &str, question: &Markdown, rest: &Markup) -> Markup {
     html! { .question { p.label { (label) } (blocks(site, &question.nodes)) (rest) } }
+}
+
+/// Renders the reason for a repair's result, which can point at the picture of the lab.
+fn reason(site: &Site, text: &Markdown) -> Markup {
+    match &text.nodes[..] {
+        [Node::Paragraph(parts)] => pointing(site, parts),
+        _ => phrase(site, text),
+    }
 }

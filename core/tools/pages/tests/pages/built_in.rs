@@ -33,7 +33,8 @@ fn no_link_and_no_search_result_is_broken() {
 fn each_figure_has_a_text_twin_a_page_of_its_own_and_a_run_to_try() {
     for article in Article::built_in() {
         let (html, figures) = (&FILES[&article.id.path()], article.figures());
-        let has_figure = article.id.collection == Collection::Errors || !figures.is_empty();
+        let has_figure = !figures.is_empty() || html.contains("<figure class=\"moment\">");
+        let has_figure = has_figure || article.id.collection == Collection::Errors;
         assert!(has_figure, "{}", article.id.path());
         assert_eq!(html.matches("The picture in words</summary><p>").count(), figures.len());
         let links = values(html, "href").into_iter();
