@@ -80,6 +80,7 @@ fn things(sources: &Sources, node: &NodeOnStage) -> Vec<Message> {
         CableState::Whole => None,
         CableState::Slow => Some(message!("Its link is slow.")),
         CableState::Cut => Some(message!("Its link is cut.")),
+        CableState::Down if cable.is_login_refused => Some(message!("Its login is refused.")),
         CableState::Down => Some(message!("Its link is down.")),
         CableState::Syncing => Some(message!("Its link is busy with a full copy.")),
     }));

@@ -177,6 +177,9 @@ impl<'a> Link<'a> {
             CableState::Slow => vec![message!("slow link"), message!(context "a link": "slow")],
             CableState::Cut => vec![message!("cut")],
             CableState::Down if !runs(cable.master) || !runs(cable.replica) => Vec::new(),
+            CableState::Down if cable.is_login_refused => {
+                vec![message!("login refused"), message!(context "a login": "refused")]
+            }
             CableState::Down => vec![message!("no link")],
             CableState::Syncing => {
                 vec![message!("busy with a full copy"), message!("full copy")]

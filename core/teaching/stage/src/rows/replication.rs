@@ -48,6 +48,9 @@ impl LinkState {
             _ if node.truth == ProcessStatus::Gone => down(),
             _ if is_orphan && sources.stage.seen_by.is_none() => down(),
             _ if is_covered => (message!("hidden"), message!("hidden"), Tone::Plain),
+            _ if cable.is_some_and(|cable| cable.is_login_refused) => {
+                (message!("login refused"), message!(context "a login": "refused"), Tone::Bad)
+            }
             (Link::Down, _) => down(),
             _ if cable.is_some_and(|cable| cable.state == CableState::Down) => down(),
             (Link::Connecting, _) if is_cut => down(),

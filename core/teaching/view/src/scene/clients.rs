@@ -399,6 +399,14 @@ fn lock(context: &Context, calls: &[&SentCommand]) -> Option<HeldLock> {
     let (taken, key) = (calls[place], *calls[place].keys.first()?);
     let releases =
         |call: &&SentCommand| call.is_any(&["del", "unlink", "eval"]) && call.keys.contains(&key);
-    let is_valid = stored(context, taken.node, key) == taken.args.get(2);
-    (!calls[place..].iter().any(releases)).then(|| HeldLock { key: quote_arg(key), is_valid })
+    let own_value = taken.args.get(2);
+    let reveals_loss = |call: &&SentCommand| {
+        let is_other =
+            |reply: &Reply| own_value.is_none_or(|own| *reply != Reply::bulk(own.clone()));
+        call.is(&["get"]) && call.keys.contains(&key) && call.success().is_some_and(is_other)
+    };
+
+    let is_believed = !calls[place..].iter().any(|call| releases(call) || reveals_loss(call));
+    let is_valid = stored(context, taken.node, key) == own_value;
+    is_believed.then(|| HeldLock { key: quote_arg(key), is_valid })
 }

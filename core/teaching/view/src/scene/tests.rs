@@ -144,6 +144,27 @@ fn a_client_has_a_queue_a_copy_and_a_lock() {
 }
 
 #[test]
+fn a_client_believes_in_its_lock_until_it_reads_another_value() {
+    let taken = ["$ client app plain via 7002", "app> SET foo app NX PX 500", "app> GET foo"];
+    let has_lock = |then: &[&str]| client(&after(&[&taken, then].concat()), "app").lock.is_some();
+
+    assert!(has_lock(&["$ run 1s", "7002> SET foo other"]));
+    assert!(!has_lock(&["$ run 1s", "app> GET foo"]));
+    assert!(!has_lock(&["7002> SET foo other", "app> GET foo"]));
+}
+
+#[test]
+fn a_refused_login_is_told_from_a_broken_link() {
+    let is_refused = |lines: &[&str]| after(lines).things.cable_of(7005).unwrap().is_login_refused;
+    let locked = ["7002> CONFIG SET requirepass a", "7002> CLIENT KILL TYPE replica", "$ run 3s"];
+    let then = |step| [&locked[..], &[step, "$ run 3s"]].concat();
+
+    assert!(is_refused(&locked) && is_refused(&then("7005> CONFIG SET masterauth wrong")));
+    assert!(!is_refused(&then("7005> CONFIG SET masterauth a")));
+    assert!(!is_refused(&then("$ cut 7002 7005")) && !is_refused(&then("$ close 7002 client")));
+}
+
+#[test]
 fn the_map_of_an_aware_client_is_stale_after_a_failover() {
     let before = ["$ client app aware via 7000", "app> GET foo"];
     assert!(!client(&after(&before), "app").is_map_stale);

@@ -20,6 +20,8 @@ pub(in crate::server) struct MasterLink {
     /// The second in which the master last denied the handshake; cleared when the link closes or
     /// comes up.
     pub(in crate::server) denied_at_s: Option<u64>,
+    /// Whether the last attempt to connect ended because the master refused the login.
+    pub(in crate::server) is_login_refused: bool,
     /// The replication ID of the snapshot that is on its way, and the bytes of it that have come.
     pub(in crate::server) incoming: Option<(ReplId, u64)>,
 }

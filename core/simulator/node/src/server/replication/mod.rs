@@ -186,6 +186,11 @@ impl Replication {
         self.master.as_ref().map(|link| link.phase)
     }
 
+    /// Whether this replica's last attempt to connect ended because its login was refused.
+    pub fn is_login_refused(&self) -> bool {
+        self.master.as_ref().is_some_and(|link| link.is_login_refused)
+    }
+
     /// Whether this node is currently receiving its master's stream.
     pub fn is_connected(&self) -> bool {
         self.link_phase() == Some(LinkPhase::Connected)

@@ -71,6 +71,7 @@ impl Server {
             last_io_s: 0,
             down_since_s,
             denied_at_s: None,
+            is_login_refused: false,
             incoming: None,
         });
         self.connect_with_master(|to| Notice::Connects { to });
@@ -153,7 +154,7 @@ impl Server {
             return;
         }
         // The next cron run connects as if nothing had been denied.
-        link.denied_at_s = None;
+        (link.denied_at_s, link.is_login_refused) = (None, false);
         let before = std::mem::replace(&mut link.phase, LinkPhase::Connect);
         match (before, link.expected) {
             (LinkPhase::Connected, _) => self.handle_master_disconnection(),
@@ -317,10 +318,11 @@ impl Server {
 
     /// Logs `why`, drops the link, and leaves reconnecting to the next cron run.
     pub(super) fn cancel_handshake(&mut self, why: Notice) {
+        let is_login_refused = matches!(why, Notice::Denied { .. });
         self.log(why);
         self.drop_master_link();
         if let Some(link) = &mut self.replication.master {
-            link.phase = LinkPhase::Connect;
+            (link.phase, link.is_login_refused) = (LinkPhase::Connect, is_login_refused);
         }
     }
 
@@ -363,7 +365,7 @@ impl Server {
         }
         let link = self.replication.master.as_mut()?;
         link.phase = LinkPhase::Connected;
-        link.denied_at_s = None;
+        (link.denied_at_s, link.is_login_refused) = (None, false);
         link.history = History::Known;
         Some(link.id)
     }

@@ -29,6 +29,9 @@ pub struct Cable {
     pub copies: Vec<SimDuration>,
     /// Whether the master has sent writes that have not arrived.
     pub is_behind: bool,
+    /// Whether the link is down because the master refuses the replica's login.
+    #[serde(default)]
+    pub is_login_refused: bool,
 }
 
 /// What a [`Cable`] can carry.
@@ -57,7 +60,8 @@ pub(super) fn of(context: &Context, nodes: &[NodeScene]) -> Vec<Cable> {
         let link = nodes.iter().find(|node| node.port == replica.port)?.replication.link?;
         let state = state(context, master, replica, link);
 
-        let dataset = context.server(replica.port)?.node.keyspace();
+        let node = &context.server(replica.port)?.node;
+        let dataset = node.keyspace();
         let is_open = matches!(state, CableState::Whole | CableState::Slow);
         let arrived = recent.iter().filter(|it| is_open && world.requests().has_order(dataset, it));
         let mut copies: Vec<_> =
@@ -65,7 +69,11 @@ pub(super) fn of(context: &Context, nodes: &[NodeScene]) -> Vec<Cable> {
         copies.reverse();
 
         let is_behind = matches!(link, Link::Up { writes } if writes != Some(0));
-        Some(Cable { master, replica: replica.port, state, copies, is_behind })
+        let is_login_refused = matches!(link, Link::Down | Link::Connecting)
+            && state != CableState::Cut
+            && node.replication().is_login_refused();
+        let state = if is_login_refused { CableState::Down } else { state };
+        Some(Cable { master, replica: replica.port, state, copies, is_behind, is_login_refused })
     };
     context.stage.nodes.iter().filter_map(cable).collect()
 }
