@@ -22,4 +22,5 @@ mod recorded_questions;
 mod recorded_tasks;
 mod sandbox;
 mod shell_lines;
+mod tries;
 mod workshop;

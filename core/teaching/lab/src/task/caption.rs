@@ -38,7 +38,10 @@ impl Workspace {
             };
             let mut winners = wins.filter_map(|mark| actor(mark.position));
             let node = winners.find(|winner| winner.port().is_some_and(is_master))?;
+            let has_sentinels =
+                shown.stage.nodes.iter().any(|node| node.role == RoleOnStage::Sentinel);
             return Some(match designs {
+                _ if has_sentinels => message!("{node} has taken over.", node),
                 _ if !designs.has_votes() => {
                     message!("{node} has taken over. It asked nobody.", node)
                 }

@@ -150,8 +150,18 @@ impl Workspace {
     }
 
     fn act(&mut self, steps: &[Step], viewpoint: &Viewpoint) -> LabResult {
-        let printed = self.start_playback(|player| player.act(steps))?;
+        let printed = self.start_action(steps)?;
         Ok(self.did(printed.into(), viewpoint))
+    }
+
+    /// Runs `steps` as one action of the open task, and starts its playback.
+    pub(crate) fn start_action(&mut self, steps: &[Step]) -> Result<Vec<String>, Refusal> {
+        // The playback must begin where the new try does, and not at the end of the old one.
+        if self.player.replaces_try(steps) {
+            self.player.restart_task();
+            self.milestones.clear();
+        }
+        self.start_playback(|player| player.act(steps))
     }
 
     /// Extends the run with `play`, and shows the first frame of that. The front end requests the

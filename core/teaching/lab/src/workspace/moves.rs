@@ -144,7 +144,7 @@ impl Workspace {
     /// A task takes all steps of a move as one action, and is marked after the last.
     pub(crate) fn play_as_action(&mut self, lines: &[TypedLine]) -> Result<Played, Refusal> {
         let steps: Vec<Step> = lines.iter().map(TypedLine::to_step).collect::<Result<_, _>>()?;
-        let printed = self.start_playback(|player| player.act(&steps))?;
+        let printed = self.start_action(&steps)?;
 
         let texts = steps.iter().map(Step::to_string).collect();
         self.actions.record(PlayRequest::Level(LevelRequest::Act(texts)), None);

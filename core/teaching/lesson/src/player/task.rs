@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use hashslot_message::Message;
 use hashslot_sim::Session;
+use hashslot_sim::redis_cli::Mode;
 use hashslot_sim::step::{Port, Step};
 
 use super::challenge::Tries;
@@ -80,6 +81,10 @@ impl Player {
     /// If the task does not allow a step, or the simulator refuses it. Nothing has changed then.
     #[doc(hidden)]
     pub fn act(&mut self, steps: &[Step]) -> Result<Vec<String>, Refusal> {
+        if self.replaces_try(steps) {
+            self.restart_task();
+        }
+
         let (lesson, block) = (self.lesson().clone(), self.block());
         let board = self.board()?;
         let task = lesson.task(block).expect("a board has a task");
@@ -117,6 +122,14 @@ impl Player {
         }
         self.end_task_if_due(block);
         Ok(printed)
+    }
+
+    /// Whether `steps` are a move that the task offers as an alternative to an earlier one.
+    #[doc(hidden)]
+    pub fn replaces_try(&self, steps: &[Step]) -> bool {
+        self.task().is_some_and(|task| task.has_fresh_tries)
+            && !self.actions_in(self.block()).is_empty()
+            && self.move_of(steps).is_some()
     }
 
     /// Records an action that has led to `session`, so that it can be undone.
@@ -298,7 +311,11 @@ pub(crate) fn perform(
         played.push(outcome);
     }
     let span = (start.span.0, session.now());
-    let is_manager = steps.iter().any(|step| matches!(step, Step::RedisCli(_) | Step::Answer(_)));
+    // Slots also change their owner in a failover, beside which redis-cli may only have asked.
+    let is_manager = steps.iter().any(|step| match step {
+        Step::RedisCli(call) => call.options().is_ok_and(|it| matches!(it.mode, Mode::Cluster(_))),
+        step => matches!(step, Step::Answer(_)),
+    });
     let has_moved = |(_, port, server): (_, Port, &hashslot_sim::actor::Server)| {
         before.node(port).is_some_and(|node| node.own_slots() != server.node.own_slots())
     };

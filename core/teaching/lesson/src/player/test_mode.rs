@@ -29,7 +29,8 @@ impl Player {
     }
 
     /// Handles one runner request in test mode.
-    pub(crate) fn test_on(&mut self, ask: &RunnerRequest) {
+    #[doc(hidden)]
+    pub fn test_on(&mut self, ask: &RunnerRequest) {
         if self.play_one(ask) {
             return;
         }

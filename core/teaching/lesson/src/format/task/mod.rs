@@ -95,6 +95,9 @@ pub struct Task {
     /// Whether the author wants the task to begin while the cluster is still changing.
     #[serde(default)]
     pub begins_settling: bool,
+    /// Whether the moves are alternatives, so that each one takes the one before it back.
+    #[serde(default)]
+    pub has_fresh_tries: bool,
     /// The table of repairs, if the task is to repair the design of the experiment above it.
     #[serde(default)]
     pub repairs: Option<Repairs>,

@@ -17,9 +17,9 @@ use crate::format::names::Names;
 use crate::format::predict::read_counter;
 use crate::format::{Block, Markdown, Tool};
 
-const KEY_NAMES: [&str; 13] = [
+const KEY_NAMES: [&str; 14] = [
     "tools", "button", "field", "command", "hide", "clock", "when", "note", "hint", "solution",
-    "design", "promise", "begins",
+    "design", "promise", "begins", "tries",
 ];
 
 /// The keys of a task, or of a challenge.
@@ -42,6 +42,7 @@ struct Draft<'a> {
     hides_pin: bool,
     clock_waits: bool,
     begins_settling: bool,
+    has_fresh_tries: bool,
 }
 
 pub fn read(fence: &Fence, diagnostics: &mut Diagnostics, names: &mut Names) -> Option<Block> {
@@ -99,6 +100,7 @@ fn read_task(
         hides_pin: false,
         clock_waits: false,
         begins_settling: false,
+        has_fresh_tries: false,
     };
     let rows = read_rows(fence, &syntax, &mut draft, diagnostics);
 
@@ -187,6 +189,11 @@ impl<'a> Keys<'a> for Draft<'a> {
                     "write `begins: settling`",
                 ));
             }
+            ("tries", "fresh") if self.challenge.is_none() => self.has_fresh_tries = true,
+            ("tries", _) => {
+                let help = "write `tries: fresh`, and only in a task";
+                return Err(whole(value, "`tries:` cannot have this value here", help));
+            }
             _ => return self.parts.read_value(key, row, value),
         }
         Ok(())
@@ -264,6 +271,7 @@ impl Draft<'_> {
             terminal: self.terminal,
             experiment: None,
             begins_settling: self.begins_settling,
+            has_fresh_tries: self.has_fresh_tries,
             repairs: self.repairs,
         }
     }
