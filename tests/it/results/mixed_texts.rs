@@ -22,8 +22,12 @@ fn old_lab() -> String {
 
 /// A lab in today's text, without any points.
 fn new_lab() -> String {
+    begun(CHAPTER)
+}
+
+fn begun(lesson: &str) -> String {
     let mut student = Student(Lab::new());
-    student.request(RequestKind::Open { lesson: CHAPTER.to_owned() });
+    student.request(RequestKind::Open { lesson: lesson.to_owned() });
     let ResponseKind::Link { text } = student.request(RequestKind::Link) else { panic!() };
     text
 }
@@ -56,6 +60,21 @@ fn each_student_has_the_possible_points_of_their_own_text() {
     let table = text(&results(&[".", "--gradebook"], &hand_ins("mixed gradebook")).stdout);
     assert!(row(&table, "Ann,,,2,2,8,").contains(EARLIER), "{table}");
     assert_eq!(row(&table, "Bob"), format!("Bob,,,0,0,{},", possible_today()));
+}
+
+#[test]
+fn a_renamed_lesson_with_goals_shares_a_column_with_todays_text() {
+    let folder = folder("renamed lesson");
+    let old = root().join("tests/released/62058529/links/end-of-sentinel.txt");
+    fs::copy(old, folder.join("Ann.lab")).unwrap();
+    let gradebook = || text(&results(&[".", "--gradebook"], &folder).stdout);
+    assert!(gradebook().contains("email,\"One server, Sentinel or cluster\",total"));
+
+    fs::write(folder.join("Bob.lab"), begun("sentinel")).unwrap();
+    let table = gradebook();
+    assert!(table.contains("email,Sentinel,total"), "{table}");
+    assert!(row(&table, "Ann,,,2,2,").contains(EARLIER), "{table}");
+    assert_eq!(row(&table, "Bob"), "Bob,,,0,0,5,");
 }
 
 #[test]

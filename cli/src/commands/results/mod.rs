@@ -110,6 +110,8 @@ pub fn run(args: &ResultsArgs) -> Result<(), Failure> {
         rows.extend(class::rows(stored, &copies));
     }
     rows.extend(submissions::rows(found, &list.people, &copies));
+    work::merge_titles(rows.iter_mut().filter_map(|row| row.work.as_mut().ok()).collect());
+
     let columns: Vec<_> = copies.lessons().flat_map(columns::of).collect();
     let mut out: Vec<u8> = Vec::new();
     let mut is_complete = rows.iter().all(|row| row.work.is_ok());

@@ -1,5 +1,7 @@
 //! Replays one student's saved lab, and extracts the result of each question, goal and incident.
 
+use std::collections::BTreeSet;
+
 use hashslot_core::lab::hand_in;
 use hashslot_core::lab::incident::Verdict;
 use hashslot_core::lab::{BuiltinLesson, Lab, Pause, Request, RequestKind, ResponseKind};
@@ -36,6 +38,9 @@ pub struct Work {
     /// The title of the teacher's copy, which a variant may have changed.
     #[serde(skip)]
     original_title: Option<String>,
+    /// Today's title of the built-in lesson, if the work is in a released text of it.
+    #[serde(skip)]
+    current_title: Option<String>,
 }
 
 impl Work {
@@ -58,11 +63,29 @@ impl Work {
 /// The checksum of `lesson`, if it is a released text of a built-in lesson whose tasks or answers
 /// differ from today's. Its results cannot be compared task by task with those of another text.
 pub fn earlier_text(lesson: &Lesson) -> Option<String> {
+    let (current, released) = current_version(lesson)?;
+    let today = Lesson::parse(current.file, current.source).ok()?;
+    (Scheme::of(&today) != Scheme::of(lesson)).then(|| released.sum())
+}
+
+/// If `lesson` is a released text of a built-in lesson, returns today's version and that one.
+fn current_version(lesson: &Lesson) -> Option<(&'static BuiltinLesson, &'static BuiltinLesson)> {
     BuiltinLesson::all().find_map(|current| {
         let released = BuiltinLesson::released(current.id).find(|it| it.source == lesson.source)?;
-        let today = Lesson::parse(current.file, current.source).ok()?;
-        (Scheme::of(&today) != Scheme::of(lesson)).then(|| released.sum())
+        Some((current, released))
     })
+}
+
+/// Files the work in a renamed built-in lesson under today's title, if any other work has that.
+///
+/// A class that has played only the old text keeps the old title, which its platform may know.
+pub fn merge_titles(mut works: Vec<&mut Work>) {
+    let titles: BTreeSet<String> = works.iter().map(|work| work.title().to_owned()).collect();
+    for work in &mut works {
+        if let Some(current) = work.current_title.take().filter(|it| titles.contains(it)) {
+            work.original_title = Some(current);
+        }
+    }
 }
 
 /// Replays a saved lab, and checks its lesson against the teacher's `copies`.
@@ -110,6 +133,8 @@ fn replay(student: &str, text: String) -> Result<Work, String> {
                 is_level: lesson.is_level(),
                 earlier_text: earlier_text(&lesson),
                 original_title: None,
+                current_title: current_version(&lesson)
+                    .map(|(current, _)| current.describe().title),
             })
         }
         Some(ResponseKind::Refused { hint }) => {
