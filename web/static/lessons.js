@@ -8,7 +8,7 @@ import { applyTheme, migrate, ownLessons, read, stateOf } from "./storage.js";
 
 const STATES = { done: t("\u2713 done"), begun: t("started") };
 const isBuiltIn = document.body.dataset.course === "built-in";
-const items = [...document.querySelectorAll(".course-lessons > li")];
+const items = [...document.querySelectorAll("li[data-titles]")];
 const incidents = [...document.querySelectorAll("#incidents li")];
 const levels = [...document.querySelectorAll("#levels li")];
 const start = document.querySelector("#start");
@@ -42,7 +42,7 @@ function lastLesson(others) {
     return { title: link.textContent, href: isBuiltIn ? href : link.href, hreflang: link.hreflang };
   }
   const card = incidents.find((item) => item.dataset.key === key);
-  if (card) return { title: card.querySelector("b").textContent, href };
+  if (card) return { title: card.querySelector("a").textContent, href };
   const level = levels.find((item) => item.dataset.key === key && isOpen(item));
   if (level) return { title: level.querySelector("a").textContent, href };
   const unlisted = new Map(JSON.parse(start.dataset.unlisted ?? "[]"));

@@ -83,7 +83,7 @@ pub fn publish(folder: &Path, option: &str, out: &Path) -> Output {
 /// Asserts that `worlds.json` lists the two lessons of `course`, by the course page's keys.
 async fn assert_outline(page: &Page) {
     let outline = "return fetch('worlds.json').then((it) => it.json()).then((it) => it.course);";
-    let keys = "return [...document.querySelectorAll('.course-lessons > li')]
+    let keys = "return [...document.querySelectorAll('li[data-titles]')]
         .map((item) => item.dataset.key);";
     let keys = page.evaluate(keys).await;
     let expected = json!([
@@ -104,7 +104,7 @@ async fn the_root_address_opens_the_course_and_back_returns_to_it() {
     let page = browser.open(&server.url, Screen::DESKTOP, Theme::Light).await;
     page.click("#to-path").await;
     page.click(".path-further a[href='#programming']").await;
-    page.click(".course-lessons h3 a[href$='=caches']").await;
+    page.click(".units h3 a[href$='=caches']").await;
     page.click("#primary").await;
     page.wait_for_value("return localStorage.getItem('hashslot / last') === 'caches';").await;
     page.back().await;

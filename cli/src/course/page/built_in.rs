@@ -7,13 +7,13 @@ use hashslot_core::lab::{BUILTIN_INCIDENTS, BUILTIN_WORKSHOPS, BuiltinLesson, CH
 use hashslot_lab::TRACKS;
 use hashslot_lab::path::{self, PATH, Question};
 use hashslot_lab::reading::{PATH_ANCHOR, PRACTICE_ANCHOR};
-use hashslot_message::{Message, message};
+use hashslot_message::{Message, message, plural};
 use hashslot_pages::{Article, Page, Site};
 use maud::{Markup, PreEscaped, html};
 use serde_json::json;
 
-use super::pictures::PICTURES;
-use super::{DOT, Writer, joined};
+use super::pictures::{PICTURES, Poster};
+use super::{DOT, Entry, Writer};
 
 /// The fragments of the [`TRACKS`].
 const TRACK_ANCHORS: [&str; TRACKS.len()] = ["running", "programming"];
@@ -58,10 +58,8 @@ impl Writer<'_> {
             div.path-status { p #progress {} (self.star_sum("course-stars", PATH.len())) }
             ol.path { @for (number, it) in (1..).zip(&PATH) { (self.question(number, it)) } }
             (self.workshop())
+            (self.ways_on())
             (self.practice())
-            p.path-further {
-                (self.around(&message!("Go further: {links}", links = ""), &self.ways_on()))
-            }
         }
     }
 
@@ -106,7 +104,7 @@ impl Writer<'_> {
                     (t!(self, "Short levels with stars of their own. Play one when you want more \
                                of a topic."))
                 }
-                ol { @for level in path::practice() { (self.level(level)) } }
+                ol.units { @for level in path::practice() { (self.level(level)) } }
             }
         }
     }
@@ -115,8 +113,34 @@ impl Writer<'_> {
         let info = level.describe();
         html! {
             li data-key=(level.id) data-level=(level.number()) data-digit=[digit(level)] {
-                a href=(address(level.id)) { (self.text(&info.title)) }
-                (self.result(info.minutes))
+                (self.poster(level.id, &self.title_link(level), &self.result(info.minutes)))
+            }
+        }
+    }
+
+    /// The contents of a unit's card: its picture, its title and its question above `rest`.
+    fn poster(&self, id: &str, link: &Markup, rest: &Markup) -> Markup {
+        let poster = Poster::of(id).expect("a test renders every card");
+        html! {
+            (poster.picture())
+            div.path-text {
+                h3.course-title { (link) }
+                p.unit-question { (self.plain(poster.question)) }
+                (rest)
+            }
+        }
+    }
+
+    fn title_link(&self, unit: &BuiltinLesson) -> Markup {
+        html! { a href=(address(unit.id)) { (self.text(&unit.describe().title)) } }
+    }
+
+    /// The last line of a card without stars. The title's link covers the word that invites.
+    fn invitation(&self, minutes: u32, other_link: &Markup) -> Markup {
+        html! {
+            p.unit-play {
+                b aria-hidden="true" { (t!(self, "Play \u{2192}")) } " "
+                (self.status(minutes)) (other_link)
             }
         }
     }
@@ -155,15 +179,38 @@ impl Writer<'_> {
         }
     }
 
-    /// The links from the path to all else.
+    /// The cards that lead from the path to all else, each with the picture of one of its units.
     fn ways_on(&self) -> Markup {
-        let tracks = TRACK_ANCHORS.iter().zip(TRACKS);
-        let tracks = tracks.map(|(anchor, it)| (format!("#{anchor}"), self.plain(it.title)));
-        let others = [
-            ("#incidents".to_owned(), t!(self, "Incidents")),
-            (self.translation.language().path(&Page::Answers.path()), t!(self, "Answers")),
-        ];
-        joined(tracks.chain(others).map(|(href, words)| html! { a href=(href) { (words) } }), DOT)
+        let card = |anchor: &str, title: String, example: &str, size: String| {
+            html! {
+                li {
+                    (Poster::of(example).expect("a test renders every card").picture())
+                    div.path-text {
+                        h3.course-title { a href={ "#" (anchor) } { (title) } }
+                        p.unit-question { (size) }
+                    }
+                }
+            }
+        };
+        let lessons = |count| plural!(count, "{count} lesson", "{count} lessons");
+        let answers = self.translation.language().path(&Page::Answers.path());
+        let hidden = t!(self, "Somebody calls, and the cause is hidden.");
+
+        html! {
+            section.path-further {
+                div.path-status {
+                    h2 { (t!(self, "Go further")) }
+                    a href=(answers) { (t!(self, "All questions and errors \u{2192}")) }
+                }
+                ol.units {
+                    @for (anchor, track) in TRACK_ANCHORS.iter().zip(TRACKS) {
+                        @let size = lessons(track.lessons.len()).render(self.translation);
+                        (card(anchor, self.plain(track.title), track.lessons[0], size))
+                    }
+                    (card("incidents", t!(self, "Incidents"), BUILTIN_INCIDENTS[0].id, hidden))
+                }
+            }
+        }
     }
 
     fn further(&self) -> Markup {
@@ -181,10 +228,25 @@ impl Writer<'_> {
             }
             @for (anchor, track) in TRACK_ANCHORS.iter().zip(TRACKS) {
                 h2.course-heading id=(anchor) { (self.plain(track.title)) }
-                (self.list(self.course.positions(track.lessons)))
+                ol.units {
+                    @for at in self.course.positions(track.lessons) {
+                        (self.lesson(&self.course.entries[at]))
+                    }
+                }
             }
             (self.incidents())
             (self.answers())
+        }
+    }
+
+    fn lesson(&self, entry: &Entry) -> Markup {
+        let rest = html! {
+            (self.needs(entry)) (self.invitation(entry.minutes, &self.reading_link(entry)))
+        };
+        html! {
+            li data-key=(entry.key) data-titles=(json!(entry.variant_titles)) {
+                (self.poster(&entry.key, &self.link(entry), &rest))
+            }
         }
     }
 
@@ -212,20 +274,22 @@ impl Writer<'_> {
     /// The section that lists the built-in incidents.
     fn incidents(&self) -> Markup {
         html! {
-            section.course-cards #incidents {
-                h2 { (t!(self, "Incidents")) }
+            section #incidents {
+                h2.course-heading { (t!(self, "Incidents")) }
                 p {
                     (t!(self, "Somebody calls, and the cause is hidden. Find it with the tools of \
                                real life, and repair it."))
                 }
-                ol {
-                    @for info in BUILTIN_INCIDENTS.iter().map(BuiltinLesson::describe) {
-                        li data-key=(info.id) { a href=(address(&info.id)) {
-                            b { (self.text(&info.title)) } " " (self.text(&info.about)) " "
-                            (self.status(info.minutes))
-                        } }
-                    }
-                }
+                ol.units { @for incident in BUILTIN_INCIDENTS { (self.incident(incident)) } }
+            }
+        }
+    }
+
+    fn incident(&self, incident: &BuiltinLesson) -> Markup {
+        let rest = self.invitation(incident.describe().minutes, &Markup::default());
+        html! {
+            li data-key=(incident.id) {
+                (self.poster(incident.id, &self.title_link(incident), &rest))
             }
         }
     }

@@ -154,17 +154,24 @@ impl Writer<'_> {
     }
 
     fn item(&self, entry: &Entry) -> Markup {
-        let needs = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
-        let needs = joined(needs, self.translation.list_separator());
         html! {
             li data-key=(entry.key) data-titles=(json!(entry.variant_titles)) {
                 @if let Some(number) = entry.number { span.course-number { (number) } }
                 h3.course-title { (self.link(entry)) } " " (self.status(entry.minutes))
                 p.course-about { (self.text(&entry.about)) (self.reading_link(entry)) }
-                @if !entry.needs.is_empty() {
-                    p.course-needs {
-                        (self.around(&message!("First you need: {lessons}", lessons = ""), &needs))
-                    }
+                (self.needs(entry))
+            }
+        }
+    }
+
+    /// The line with the prerequisites of a lesson, if it has any.
+    fn needs(&self, entry: &Entry) -> Markup {
+        let needs = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
+        let needs = joined(needs, self.translation.list_separator());
+        html! {
+            @if !entry.needs.is_empty() {
+                p.course-needs {
+                    (self.around(&message!("First you need: {lessons}", lessons = ""), &needs))
                 }
             }
         }

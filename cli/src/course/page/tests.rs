@@ -1,10 +1,11 @@
 //! Tests of the course page, and its golden files.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 use std::{env, fs};
 
 use hashslot_core::lab::BUILTIN_INCIDENTS;
-use hashslot_lab::{TRACKS, path};
+use hashslot_lab::{TRACKS, course_order, path};
 use hashslot_translation::{Domain, Language};
 
 use super::*;
@@ -65,7 +66,22 @@ fn the_course_and_the_practice_count_their_stars_apart() {
 
     assert!(course.contains(">0 of 30 stars<") && practice.contains(">0 of 36 stars<"));
     assert_eq!([course, practice].map(|part| part.matches("star-row").count()), [10, 12]);
-    assert_eq!(course.matches("path-picture").count(), 10);
+}
+
+#[test]
+fn each_listed_unit_has_a_picture_of_its_own_and_a_question() {
+    let page = Course::built_in().page(&Manifest::default(), &Translation::default());
+    let cards = page.split("<li data-key=").skip(1).map(|rest| rest.split("</li>").next().unwrap());
+    let mut pictures = BTreeSet::new();
+    for card in cards {
+        let (_, rest) = card.split_once("<svg class=\"path-picture\"").expect(card);
+        let (picture, text) = rest.split_once("</svg>").unwrap();
+        assert!(pictures.insert(picture), "{text}");
+        assert!(text.contains("?</p>") || text.contains("?</a></h2>"), "{text}");
+    }
+
+    let listed = course_order().count() + path::practice().count() + BUILTIN_INCIDENTS.len();
+    assert_eq!(pictures.len(), listed);
 }
 
 #[test]

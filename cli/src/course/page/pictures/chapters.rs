@@ -1,10 +1,9 @@
-//! The pictures on the cards of the course page: each question, drawn with the things of the stage.
-//!
-//! A picture shows the problem and not its answer, and has no words. Its colours are classes of
-//! `web/static/css/path.css`, so that it follows the theme. Every `x` is the middle of a thing.
+//! The picture of each question of the course.
 
 use hashslot_lab::path::PATH;
 use maud::{Markup, html};
+
+use super::things::*;
 
 /// The picture of each question of the [`PATH`].
 pub const PICTURES: [fn() -> Markup; PATH.len()] = [
@@ -19,16 +18,6 @@ pub const PICTURES: [fn() -> Markup; PATH.len()] = [
     moving_slots,
     own_rules,
 ];
-
-/// The classes that colour a thing.
-const BLUE: &str = "q-a";
-const PURPLE: &str = "q-b";
-const TEAL: &str = "q-c";
-const GREY: &str = "q-grey";
-const GOLD: &str = "q-gold";
-const GREEN: &str = "q-shop";
-const AMBER: &str = "q-doubt";
-const RED: &str = "q-fault";
 
 /// One key, and three servers that might have it.
 fn slots() -> Markup {
@@ -59,7 +48,7 @@ fn replication() -> Markup {
         (cable("M30 38C30 76 36 82 56 82", GREY)) (cable("M100 82H140", BLUE))
         (shop(30, 14)) (master(78, 64, BLUE, 3)) (replica(162, 64, BLUE, 3))
         (tile(92, 87, GOLD)) (tile(118, 82, GOLD))
-        (bubble(90, 32, GREEN, "M-5 0l3.5 4 6.5-8")) (question(116, 32))
+        (tick(90, 32)) (question(116, 32))
     })
 }
 
@@ -100,10 +89,7 @@ fn split_brain() -> Markup {
             (cable(&format!("M{x} 34V68"), PURPLE)) (tile(x, 49, GOLD))
             (shop(x, 10)) (master(x, 68, PURPLE, 3)) (tile(x + 14, 91, GOLD))
         }
-        rect.q-wall x="91" y="8" width="18" height="96" rx="2" {}
-        @for row in 0..8 {
-            path.q-wall d={ "M91 " (8 + 12 * row) "h18m-" (6 + row % 2 * 6) " 0v12" } {}
-        }
+        (wall(100, 8, 8))
     })
 }
 
@@ -142,84 +128,4 @@ fn own_rules() -> Markup {
         }
         (master(152, 33, BLUE, 4)) (question(102, 42))
     })
-}
-
-fn picture(things: Markup) -> Markup {
-    html! { svg.path-picture viewBox="0 0 200 112" aria-hidden="true" { (things) } }
-}
-
-/// Draws `things` in a colour, with their origin at `x` and `y`.
-fn at(x: i32, y: i32, colour: &str, things: Markup) -> Markup {
-    html! { g class=(colour) transform={ "translate(" (x) " " (y) ")" } { (things) } }
-}
-
-fn master(x: i32, top: i32, colour: &str, keys: i32) -> Markup {
-    let head = html! { path.q-solid d="M-22 12V5q0-5 5-5h34q5 0 5 5v7z" {} (crown(-12, 2)) };
-    server(x, top, colour, keys, head)
-}
-
-fn replica(x: i32, top: i32, colour: &str, keys: i32) -> Markup {
-    server(x, top, colour, keys, html! { path.q-card d="M-22 12h44M-16 6h12" {} })
-}
-
-fn server(x: i32, top: i32, colour: &str, keys: i32, head: Markup) -> Markup {
-    let card = html! {
-        rect.q-card x="-22" width="44" height="36" rx="5" {}
-        (head)
-        @for key in 0..keys { (tile(-13 + 9 * key, 23, colour)) }
-    };
-    at(x, top, colour, card)
-}
-
-/// A server without details, around its middle.
-fn small(x: i32, y: i32, colour: &str) -> Markup {
-    let card = html! {
-        rect.q-card x="-15" y="-11" width="30" height="22" rx="4" {}
-        path.q-solid d="M-15-3v-4q0-4 4-4h22q4 0 4 4v4z" {}
-    };
-    at(x, y, colour, card)
-}
-
-fn crown(x: i32, bottom: i32) -> Markup {
-    html! { path.q-crown d={ "M" (x - 6) " " (bottom) "l-2-9 5 4 3-6 3 6 5-4-2 9z" } {} }
-}
-
-fn shop(x: i32, top: i32) -> Markup {
-    let front = html! {
-        path.q-card d="M-13 9V24H13V9" {}
-        path.q-solid d={ "M-13 0H13l4 8" ("a4.25 4 0 0 1-8.5 0".repeat(4)) "z" } {}
-        path.q-solid d="M-8 15h7v9h-7zM3 15h6v5H3z" {}
-    };
-    at(x, top, GREEN, front)
-}
-
-/// A key or an order, around its middle.
-fn tile(x: i32, y: i32, colour: &str) -> Markup {
-    html! { rect.q-solid.(colour) x=(x - 4) y=(y - 4) width="7" height="7" rx="1.5" {} }
-}
-
-/// A bubble around the path `sign`.
-fn bubble(x: i32, y: i32, colour: &str, sign: &str) -> Markup {
-    let shape = html! {
-        path.q-card d="M-8.5 7A11 11 0 1 1-3 10.6L-10 15z" {}
-        path.q-line d=(sign) {}
-    };
-    at(x, y, colour, shape)
-}
-
-fn question(x: i32, y: i32) -> Markup {
-    bubble(x, y, AMBER, "M-3.5-3a3.5 3.5 0 1 1 5 3.1Q0 .8 0 2.2M0 6v.1")
-}
-
-fn cable(path: &str, colour: &str) -> Markup {
-    html! { path.q-cable.(colour) d=(path) {} }
-}
-
-/// A dotted line: a way that something might take.
-fn way(path: &str) -> Markup {
-    html! { path.q-way d=(path) {} }
-}
-
-fn line(path: &str, colour: &str) -> Markup {
-    html! { path.q-line.(colour) d=(path) {} }
 }

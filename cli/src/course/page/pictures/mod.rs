@@ -1,0 +1,33 @@
+//! The pictures on the cards of the course page, drawn with the things of the stage.
+//!
+//! A picture shows the problem and not its answer, and has no words.
+
+mod chapters;
+mod incidents;
+mod lessons;
+mod levels;
+mod things;
+
+use maud::Markup;
+
+pub use chapters::PICTURES;
+
+/// What the card of a lesson, a level or an incident shows beside its title.
+pub struct Poster {
+    id: &'static str,
+    /// The question that the unit answers. It is translatable.
+    pub question: &'static str,
+    things: fn() -> Markup,
+}
+
+impl Poster {
+    /// Finds the poster of a listed unit that is not on the path.
+    pub fn of(id: &str) -> Option<&'static Poster> {
+        let all = [lessons::POSTERS, levels::POSTERS, incidents::POSTERS];
+        all.into_iter().flatten().find(|poster| poster.id == id)
+    }
+
+    pub fn picture(&self) -> Markup {
+        things::picture((self.things)())
+    }
+}
