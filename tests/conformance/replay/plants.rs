@@ -58,8 +58,7 @@ const CASES: &[(&str, Plant, &str)] = &[
     ("how-keys-move", Reply("MGET", "-TRYAGAIN", "-CROSSSLOT"),
         "7000> MGET {ann}:cart {ann}:name"),
     ("new-addresses", WAIT_SAYS_1, "7001> WAIT 1 500"),
-    ("data-types", Reply("SCAN", "friends:bob", "friends:ann"),
-        "7002> SCAN 0 MATCH friends:* COUNT 100"),
+    ("open-slots", Reply("MGET", "-TRYAGAIN", "-CROSSSLOT"), "7000> MGET {ann}:name {ann}:cart"),
     ("pubsub-and-streams", Reply("XADD", "1-0", "9-0"), "7001> XADD jobs 1-0 order tea"),
     ("pubsub-and-streams", Reply("CLUSTER", "publish_received:1", "publish_received:0"),
         "7005> CLUSTER INFO"),
@@ -68,10 +67,7 @@ const CASES: &[(&str, Plant, &str)] = &[
     ("memory", Setting("--hash-max-listpack-entries 0"), "7000> OBJECT ENCODING user:3"),
     ("clients-in-production", Setting("--slowlog-max-len 0"), "7000> SLOWLOG LEN"),
     ("clients-in-production", Reply("LATENCY", "command", "fsync-1"), "7000> LATENCY LATEST"),
-    ("monitoring-and-backup", Reply("INFO", "bgsave_in_progress:0", "bgsave_in_progress:1"),
-        "7000> INFO persistence"),
-    ("troubleshooting", Reply("INFO", "io_seconds_ago:*", "io_seconds_ago:0"),
-        "7004> INFO replication"),
+    ("monitoring-and-backup", Reply("DBSIZE", ":0", ":1"), "7003> DBSIZE"),
 ];
 
 /// Returns a replay of `lesson` in `folder`, on servers that have the plant.

@@ -11,7 +11,8 @@ use libtest_mimic::Trial;
 use crate::english;
 use crate::lessons::{Check, LessonFile, assert_clean, trials_of};
 
-const CHECKS: [Check; 4] = [
+const CHECKS: [Check; 5] = [
+    ("::its_caller_names_no_hour", its_caller_names_no_hour),
     ("::has_no_cheap_way_out", has_no_cheap_way_out),
     ("::is_solved_in_the_lab_under_other_seeds", is_solved_in_the_lab),
     ("::needs_its_solution_under_other_seeds", needs_its_solution),
@@ -24,6 +25,13 @@ const KINDS: [&str; 4] = ["flush", "switched off", "one node", "unsaved"];
 
 pub fn trials() -> Vec<Trial> {
     trials_of("incidents", &LessonFile::all_in("incidents"), &CHECKS)
+}
+
+/// The logs have the simulator's clock, so a learner would look for that hour in vain.
+fn its_caller_names_no_hour(file: &LessonFile) {
+    let (_, call) = file.source.split_once("```incident\n").unwrap();
+    let (call, _) = call.split_once("\nfault:").unwrap();
+    assert!(!["o'clock", " noon", "midnight"].iter().any(|word| call.contains(word)), "{call}");
 }
 
 fn is_solved_in_the_lab(file: &LessonFile) {

@@ -168,7 +168,7 @@ fn examples_have_no_private_addresses() {
         ("cli/adapter/src/backend/docker/network.rs", "10.201."),
         ("core/tools/analysis/src/deploy/compose", "172.30.77."),
         ("docs/lessons/running/01-", "172.18.0."),
-        ("docs/lessons/running/09-", "172.28.0."),
+        ("docs/lessons/retired/24-", "172.28.0."),
         ("docs/real-clusters.md", "172.30.77."),
     ];
     nothing(|file| {

@@ -13,7 +13,8 @@ use super::digests::replay;
 use super::pictures::usual_screen;
 
 /// Lessons with different stages. `layout` and `devices` play further ones.
-const SAMPLE: [&str; 4] = ["first-five-minutes", "a-master-dies", "sentinel", "open-slots"];
+const SAMPLE: [&str; 4] =
+    ["first-five-minutes", "a-master-dies", "client-side-caching", "moving-slots"];
 
 #[tokio::test]
 async fn every_lesson_opens_and_has_the_native_digest() {

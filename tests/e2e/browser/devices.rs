@@ -1,11 +1,10 @@
 //! Plays chapters and lessons with real input: the keyboard only, the mouse, and touch on a phone.
 //!
-//! `.ci/run` plays one unit with each device. `make conformance` adds the listed lessons without
+//! `.ci/run` plays one unit with each device. `make conformance` adds the older lessons without
 //! tasks: all with the keyboard, and a third each with mouse and touch. `make soak` plays these
 //! with every device.
 
 use hashslot_core::lab::BuiltinLesson;
-use hashslot_lab::path::{PATH, successor};
 use hashslot_tests::browser::{Browser, CliServer, InputDevice, Theme, play_lesson};
 use hashslot_tests::seeds;
 
@@ -18,16 +17,12 @@ async fn play(device: InputDevice, theme: Theme, usual: &str, is_turn: fn(usize)
     let Some(browser) = Browser::pooled().await else { return };
     let server = CliServer::start();
 
-    if PATH.iter().any(|question| question.chapter == usual) {
-        let player = Player::open(&browser, &server.lesson(usual), device, theme).await;
-        play_chapter(&player, BuiltinLesson::find(usual).unwrap()).await;
-    }
+    let player = Player::open(&browser, &server.lesson(usual), device, theme).await;
+    play_chapter(&player, BuiltinLesson::find(usual).unwrap()).await;
 
     let is_soak = std::env::var_os("HASHSLOT_SCRIPTS").is_some();
     for (index, id) in without_tasks().map(|lesson| lesson.id).enumerate() {
-        let is_played = id == usual || is_soak || seeds::is_thorough() && is_turn(index);
-        let is_retired = successor(id).is_some();
-        if !is_played || is_retired {
+        if !(is_soak || seeds::is_thorough() && is_turn(index)) {
             continue;
         }
 
@@ -47,7 +42,7 @@ async fn lessons_are_played_with_the_keyboard_only() {
 
 #[tokio::test]
 async fn lessons_are_played_with_the_mouse() {
-    play(InputDevice::Mouse, Theme::Light, "new-addresses", |index| index % 3 == 0).await;
+    play(InputDevice::Mouse, Theme::Light, "sentinel", |index| index % 3 == 0).await;
 }
 
 #[tokio::test]

@@ -8,18 +8,18 @@ use serde_json::json;
 const ENGINE: &str = concat!("engine ", env!("CARGO_PKG_VERSION"));
 
 /// The URL fragment of the lesson that these tests open.
-const LESSON: &str = "#lesson=data-types";
+const LESSON: &str = "#lesson=client-side-caching";
 
 /// Asserts that the worker has started and that the lesson's first step runs.
 async fn assert_lab_works(page: &Page) {
     let engine = "document.querySelector('#engine')?.textContent";
     page.wait_for_value(&format!("return {engine} === '{ENGINE}';")).await;
-    page.wait_for_text(".lesson h2", "Data types and where they live").await;
-    page.wait_for_text("#primary", "ZADD scores").await;
+    page.wait_for_text(".lesson h2", "Client-side caching").await;
+    page.wait_for_text("#primary", "GET user:1").await;
     page.use_manual_clock().await;
     page.click("#primary").await;
-    page.tick_until_text("#says", "asks 7002: ZADD scores").await;
-    page.tick_until_text(".transcript .output", "(integer) 6").await;
+    page.tick_until_text("#says", "asks 7001: GET user:1").await;
+    page.tick_until_text(".transcript .output", "alice").await;
     page.assert_clean().await;
 }
 
@@ -54,7 +54,7 @@ async fn the_lab_fits_every_screen_in_light_and_dark() {
     for theme in [Theme::Light, Theme::Dark] {
         let address = format!("{}{LESSON}", server.url);
         let page = browser.open(&address, Screen::DESKTOP, theme).await;
-        page.wait_for_text("#primary", "ZADD scores").await;
+        page.wait_for_text("#primary", "GET user:1").await;
         for screen in [Screen::DESKTOP, Screen::TABLET, Screen::PHONE] {
             page.resize(screen).await;
             page.wait_until_stable().await;

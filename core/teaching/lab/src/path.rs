@@ -104,7 +104,7 @@ pub(crate) const CHAPTER_IDS: [&str; PATH.len()] = {
 };
 
 /// The released lessons that are no longer listed, each with the unit that teaches its point.
-const SUCCESSORS: [(&str, &str); 11] = [
+const SUCCESSORS: [(&str, &str); 14] = [
     ("first-five-minutes", "which-server-has-my-key"),
     ("why-a-cluster", "which-server-has-my-key"),
     ("hash-slots", "which-server-has-my-key"),
@@ -116,6 +116,9 @@ const SUCCESSORS: [(&str, &str); 11] = [
     ("split-brain", "both-sides-keep-selling"),
     ("moving-slots", "how-keys-move"),
     ("create-a-cluster", "your-first-cluster"),
+    ("running-it-for-real", "restart-and-persistence"),
+    ("moving-slots-atomically", "how-keys-move"),
+    ("client-side-caching", "caches"),
 ];
 
 /// The chapters, in the order of play.
@@ -145,7 +148,7 @@ pub(crate) fn numbered_chapter(name: &str) -> Option<&'static str> {
     CHAPTER_IDS.get(number.checked_sub(1)?).copied()
 }
 
-/// The chapter or workshop that has replaced the unlisted lesson `id`.
+/// The listed unit that has replaced the unlisted lesson `id`.
 pub fn successor(id: &str) -> Option<&'static BuiltinLesson> {
     let (_, unit) = SUCCESSORS.iter().find(|(replaced, _)| *replaced == id)?;
     BuiltinLesson::find(unit)
@@ -190,11 +193,12 @@ mod tests {
     }
 
     #[test]
-    fn each_replaced_lesson_leads_to_the_path_or_the_workshop() {
+    fn each_replaced_lesson_leads_to_a_listed_unit() {
         for (replaced, _) in SUCCESSORS {
             assert!(BuiltinLesson::find(replaced).is_some() && question_of(replaced).is_none());
-            let mut course = units().chain(crate::BUILTIN_WORKSHOPS);
-            assert!(course.any(|unit| unit.id == successor(replaced).unwrap().id), "{replaced}");
+            let workshops = crate::BUILTIN_WORKSHOPS.iter().map(|workshop| workshop.id);
+            let mut listed = crate::course_order().chain(workshops);
+            assert!(listed.any(|id| id == successor(replaced).unwrap().id), "{replaced}");
         }
     }
 }

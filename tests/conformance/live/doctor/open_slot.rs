@@ -1,14 +1,14 @@
 //! The repairs of a half-moved slot keep every key, on every server.
 //!
-//! One repair is the doctor's output, the other the shell script of the lesson `open-slots`. Each
-//! server has one cluster, and each trial a slot of its own.
+//! One repair is the doctor's output, the other the shell script of the released lesson
+//! `open-slots`, which old links still open. Each server has one cluster, and each trial a slot of
+//! its own.
 
 use hashslot::parallel;
 use hashslot_core::base::slot_of_key;
-use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::node::Version;
-use hashslot_tests::live;
 use hashslot_tests::wait::eventually;
+use hashslot_tests::{live, released_texts};
 
 use super::cluster::{Cluster, MASTERS};
 use super::{diagnose, problems};
@@ -222,7 +222,7 @@ fn of_doctor(open: &Move) -> String {
 
 /// The script of the lesson, with other values in its first line.
 fn of_lesson(open: &Move) -> String {
-    let lesson = BuiltinLesson::find("open-slots").unwrap().source;
+    let lesson = released_texts::lesson("987b86d3", "13-open-slots.md").source();
     let (_, script) = lesson.split_once("```sh\n").unwrap();
     let (script, _) = script.split_once("```").unwrap();
     let (values, commands) = script.split_once('\n').unwrap();

@@ -5,11 +5,12 @@ use hashslot_core::lab::BuiltinLesson;
 use hashslot_core::lesson::{Block, FrontMatter, Lesson};
 use hashslot_core::sim::step::{DomainAction, Line, MachineStep, Step};
 use hashslot_core_tests::released_texts;
-use hashslot_lab::TRACKS;
+use hashslot_lab::{TRACKS, path};
 
 use super::{LessonFile, form};
 
 const LAST_RELEASE: &str = "987b86d3";
+const MINUTES_MAX: u32 = 15;
 const PRESSES_PER_GOAL_MAX: usize = 2;
 
 pub fn assert_linked_lessons() {
@@ -32,7 +33,16 @@ pub fn assert_none_takes_longer() {
         let released = released_texts::lesson(LAST_RELEASE, lesson.file).source();
         let before = FrontMatter::parse(&released).unwrap().minutes;
         let now = FrontMatter::parse(lesson.source).unwrap().minutes;
+        assert!(now <= MINUTES_MAX, "{id}: {now} minutes");
         assert!(now <= before, "{id}: {now} minutes, and {before} in {LAST_RELEASE}");
+    }
+}
+
+pub fn assert_no_goals() {
+    let listed = BuiltinLesson::all().filter(|unit| path::successor(unit.id).is_none());
+    for unit in listed {
+        let lesson = Lesson::parse(unit.file, unit.source).unwrap();
+        assert!(!lesson.blocks.iter().any(|block| matches!(block, Block::Goal(_))), "{}", unit.id);
     }
 }
 

@@ -4,6 +4,7 @@ use hashslot_core::lab::{Pause, RequestKind, ResponseKind, ViewState};
 use hashslot_core::lesson::{Block, Lesson};
 use hashslot_core::node::Opinion;
 use hashslot_core_tests::test_lab::TestLab;
+use hashslot_lesson::format::Anchor;
 
 use super::LessonFile;
 use crate::stage::StageCheck;
@@ -24,7 +25,10 @@ pub fn plays_in_the_lab(file: &LessonFile) {
 
 /// Whether only text and quizzes follow an experiment. Its result then stays on the stage.
 fn ends_with_an_experiment(lesson: &Lesson) -> bool {
-    let is_only_read = |block: &&Block| block.is_text() || matches!(block, Block::Quiz(_));
+    let is_only_read = |block: &&Block| match block {
+        Block::Look(look) => look.moment.as_ref().is_none_or(|it| it.anchor != Anchor::Now),
+        _ => block.is_text() || matches!(block, Block::Quiz(_)),
+    };
     let last = lesson.blocks.iter().rfind(|block| !is_only_read(block));
     matches!(last, Some(Block::Task(task)) if task.experiment.is_some())
 }

@@ -2,6 +2,7 @@
 //! `lessons/FILE::CLAIM` checks one more claim.
 
 mod deeper;
+mod fairness;
 mod form;
 mod lab;
 mod other_servers;
@@ -22,13 +23,14 @@ use crate::{digests, english, trial};
 /// The suffix of a test's name, and the test.
 pub type Check = (&'static str, fn(&LessonFile));
 
-const CHECKS: [Check; 6] = [
+const CHECKS: [Check; 7] = [
     ("", plays_as_written),
     ("::withstands_the_attack", withstands_the_attack),
     ("::holds_under_other_seeds", holds_under_other_seeds),
     ("::has_no_cheaper_solution", has_no_cheaper_solution),
     ("::differs_on_the_newest_servers_as_listed", other_servers::differs_as_listed),
     ("::plays_in_the_lab", lab::plays_in_the_lab),
+    ("::a_wrong_button_does_not_spoil_the_right_one", fairness::forgives_a_wrong_button),
 ];
 
 /// The limit for the runs of one search for a cheaper solution.
@@ -43,6 +45,8 @@ pub fn trials() -> Vec<Trial> {
         lab::assert_opinions_are_seen(&files);
     }));
     trials.push(trial("lessons/begin_where_their_level_ends", deeper::assert_linked_lessons));
+    trials.push(trial("lessons/no_listed_unit_has_a_goal", deeper::assert_no_goals));
+    trials.push(trial("lessons/no_note_praises_a_move", fairness::assert_no_praise));
     trials.push(trial("lessons/none_takes_longer_than_before", deeper::assert_none_takes_longer));
     trials
 }

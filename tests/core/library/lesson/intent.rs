@@ -1,10 +1,8 @@
 //! `hashslot test` holds a lesson to what its author meant: assertions and warnings.
 
-use std::fs;
-
 use hashslot_core::lab::Player;
 use hashslot_core::lesson::{Diagnostic, Lesson};
-use hashslot_core_tests::root;
+use hashslot_core_tests::released_texts;
 
 /// Its body begins on line 11.
 const FRONT: &str = "---\nformat: 1\nredis: \"7.0\"\ntitle: T\nabout: A\nminutes: 1\n\
@@ -108,8 +106,7 @@ fn an_answer_that_the_author_did_not_expect_is_a_warning() {
 
 #[test]
 fn lesson_31_fails_if_it_waits_for_seconds() {
-    let source =
-        fs::read_to_string(root().join("docs/lessons/running/08-endless-resync.md")).unwrap();
+    let source = released_texts::lesson("987b86d3", "31-endless-resync.md").source();
     let player = play(&source.replacen("$ run until 7004 is loading", "$ run 15s", 1));
     let mistakes = player.lesson().mistakes_among(player.findings(), false);
     let about_loading = mistakes.iter().find(|one| one.text.contains("7004 is loading")).unwrap();

@@ -45,6 +45,12 @@ pub fn KnownNodes(props: &Props) -> Html {
         <section class="stage known-nodes" aria-label={t!("What you have found out")}>
             <div class="known-cards" tabindex="-1">{ for cards }</div>
             if !incident.has_ended() { { buttons(is_cluster, &client) } }
+            if incident.nodes.iter().any(|node| node.log.is_some()) {
+                <p class="cluster-actions log-clock"><span>
+                    { t!("The logs have the simulator's clock, on which the caller's whole story \
+                          took only minutes.") }
+                </span></p>
+            }
             if let Some(which) = which {
                 <OpenMenu {which} shown={shown.clone()} lesson={lesson.clone()} {on_open} />
             }
@@ -61,7 +67,10 @@ fn buttons(is_cluster: bool, client: &LabClient) -> Html {
     };
     html! {
         <p class="cluster-actions">
-            <span>{ t!("Click a server. Cards change only when you ask.") }</span>
+            <span>
+                { t!("A card changes when you ask a server yourself. A program's reply does not \
+                      say which server gave it.") }
+            </span>
             { for buttons_of_incident(is_cluster).into_iter().map(button) }
         </p>
     }
@@ -130,7 +139,7 @@ fn card(
         <button {class} type="button" data-port={node.port.to_string()} {onclick}
             aria-haspopup="menu" aria-expanded={is_open.to_string()}>
             <b>{ node.port }</b>
-            if is_unasked { <span class="seen">{ t!("not asked yet") }</span> }
+            if is_unasked { <span class="seen">{ t!("Click to ask it") }</span> }
             { for node.surprises.iter().map(surprise) }
             { for lines.iter().map(line) }
         </button>

@@ -113,7 +113,7 @@ records! {
             "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
              then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
              lose its keys. On Valkey 9, fix can also lose the keys outside database 0.");
-        const UNASSIGNED: Symptom = outage(Problem::UNASSIGNED, "running-it-for-real")
+        const UNASSIGNED: Symptom = outage(Problem::UNASSIGNED, "your-first-cluster")
             .topic(Problem::CLUSTER_DOWN)
             .possible(Cause::UNASSIGNED)
             .advice(Advice::UNASSIGNED)
@@ -281,7 +281,7 @@ records! {
         cause CONF_LOST: sentence!("cause-conf-lost",
             "{peer} has started without its nodes.conf.", peer = peer.initial());
         advice NODES_CONF: WhyAdvice::KeepNodesConf.sentence();
-        const NEW_ID: Symptom = warning(Problem::OLD_ID, "running-it-for-real")
+        const NEW_ID: Symptom = warning(Problem::OLD_ID, "restart-and-persistence")
             .certain(Cause::CONF_LOST)
             .advice(Advice::NODES_CONF)
             .ask(ASK_NODES);
@@ -295,7 +295,7 @@ records! {
         advice SAME_ID: sentence!("advice-same-id",
             "Give each node its own dir or cluster-config-file. In a new dir, a node starts \
              without its keys.");
-        const SAME_ID: Symptom = warning(Problem::SAME_ID, "running-it-for-real")
+        const SAME_ID: Symptom = warning(Problem::SAME_ID, "restart-and-persistence")
             .likely(Cause::SAME_ID)
             .advice(Advice::SAME_ID)
             .ask((|_| message!("Compare this on both nodes."), Node("CLUSTER MYID")));

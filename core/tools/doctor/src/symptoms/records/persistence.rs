@@ -12,7 +12,7 @@ records! {
         problem Refusal::describe_rdb_error(node.initial());
         sign Error(
             &[ErrorKind::Misconf],
-            outage(Problem::MISCONF_RDB, "endless-resync")
+            outage(Problem::MISCONF_RDB, "troubleshooting")
                 .possible(Cause::DISK_OR_MEMORY)
                 .advice(Advice::MISCONF)
                 .ask(ASK_LOG),
@@ -38,7 +38,7 @@ records! {
             "Close the port to the internet, set a password, and check the machine.");
         advice SNAPSHOT_MEMORY: sentence!("advice-snapshot-memory",
             "Leave free memory for the pages that change during a snapshot.");
-        const NO_SNAPSHOT: Symptom = outage(Problem::NO_SNAPSHOT, "endless-resync")
+        const NO_SNAPSHOT: Symptom = outage(Problem::NO_SNAPSHOT, "troubleshooting")
             .topic(Problem::MISCONF_RDB)
             .advice(Advice::WATCH_SAVES);
         sign Info(&[("rdb_last_bgsave_status", Is("err"))], NO_SNAPSHOT.ask(ASK_LOG));
@@ -100,7 +100,7 @@ records! {
             "The system says: {reason}.", reason = details.reason());
         advice MISCONF: Refusal::workaround();
         const NO_AOF: Symptom =
-            outage(Problem::MISCONF_AOF, "endless-resync").advice(Advice::MISCONF);
+            outage(Problem::MISCONF_AOF, "troubleshooting").advice(Advice::MISCONF);
         sign Error(&[ErrorKind::AofNoSpace], NO_AOF.certain(Cause::DISK_FULL));
         sign Error(&[ErrorKind::AofWrite], NO_AOF.ask(ASK_LOG));
         sign Info(&[("aof_last_write_status", Is("err"))], NO_AOF.ask(ASK_LOG));
@@ -131,7 +131,7 @@ records! {
         advice SLOW_DISK: sentence!("advice-slow-disk",
             "Give the append-only file a faster disk, or one of its own. A wait that is longer \
              than the node timeout causes a failover.");
-        const SLOW_DISK: Symptom = warning(Problem::SLOW_DISK, "monitoring-and-backup")
+        const SLOW_DISK: Symptom = warning(Problem::SLOW_DISK, "restart-and-persistence")
             .certain(Cause::DISK_BUSY)
             .advice(Advice::SLOW_DISK);
         sign Info(&[("aof_delayed_fsync", Above(0))], SLOW_DISK.as_risk());
@@ -169,7 +169,7 @@ records! {
             ends: &[Ready],
             rules: &[rule(
                 &[RewriteFailed],
-                warning(Problem::NO_REWRITE, "monitoring-and-backup")
+                warning(Problem::NO_REWRITE, "restart-and-persistence")
                     .possible(Cause::DISK_OR_MEMORY)
                     .ask((
                         |_| message!("This shows whether it still fails."),
@@ -217,7 +217,7 @@ records! {
             "It may not replace its configuration file, or that is mounted as a single file.");
         sign Log(rule(
             &[ConfigNotSaved],
-            warning(Problem::CONFIG_NOT_SAVED, "running-it-for-real")
+            warning(Problem::CONFIG_NOT_SAVED, "restart-and-persistence")
                 .likely(Cause::CONFIG_READ_ONLY)
                 .advice(Advice::SENTINEL_CONF)
                 .ask((

@@ -182,7 +182,7 @@ records! {
             "Use six nodes, or three and --cluster-replicas 0.");
         sign Error(
             &[ErrorKind::TooFewNodes],
-            warning(Problem::FEW_NODES, "running-it-for-real")
+            warning(Problem::FEW_NODES, "your-first-cluster")
                 .certain(Cause::FEW_NODES)
                 .advice(Advice::FEW_NODES),
         );
@@ -227,7 +227,7 @@ records! {
             "Use redis-cli --cluster of Redis 5 or later. It also manages older servers.");
         sign Error(
             &[ErrorKind::TribGemMissing, ErrorKind::OldCli],
-            warning(Problem::TOOL_FAILS, "running-it-for-real")
+            warning(Problem::TOOL_FAILS, "your-first-cluster")
                 .certain(Cause::OLD_TOOL)
                 .advice(Advice::NEW_TOOL),
         );
