@@ -25,6 +25,8 @@ pub struct Exercise {
     pub checklist: Vec<Row>,
     /// Whether the instruction sends the learner to the menus of the nodes.
     pub is_clicked: bool,
+    /// Whether each move takes the one before it back.
+    pub has_fresh_tries: bool,
     /// The syntax of the lines that the instruction offers for typing.
     pub forms: Vec<String>,
     /// The answer to the last move.
@@ -101,6 +103,7 @@ impl Exercise {
             hints: task.hints.clone(),
             checklist: checks.iter().enumerate().map(row).collect(),
             is_clicked: task.tools.iter().any(|tool| is_in_menu(tool.gesture)),
+            has_fresh_tries: task.has_fresh_tries,
             forms: Vec::new(),
             feedback: note.map(|(_, text)| Feedback::Note(text.clone())),
             setback: None,
@@ -130,6 +133,7 @@ impl Exercise {
             hints: goal.hints.clone(),
             checklist: checklist(goal, &state.checks),
             is_clicked,
+            has_fresh_tries: false,
             forms: goal.tools.iter().map(syntax_of).collect(),
             feedback,
             setback,

@@ -137,6 +137,9 @@ impl Truth {
                     assert!(arrived as u64 >= election.needed, "{election:?}");
                 }
                 Succession::Unasked => assert!(!shown.scene.designs.is_redis()),
+                Succession::Appointed => {
+                    assert!(shown.stage.nodes.iter().any(|it| it.role == RoleOnStage::Sentinel));
+                }
                 // Under this design, an old master takes the crown back by its claim alone.
                 Succession::Founded if shown.scene.designs.has(Design::LastClaimWins) => {}
                 other => panic!("the crown has gone to {} as {other:?}", crown.port),

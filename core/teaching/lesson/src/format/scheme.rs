@@ -59,6 +59,7 @@ struct TaskScheme {
     /// Whether the stage hides the slots' owners, and the key's slot.
     hidden: [bool; 2],
     clock_waits: bool,
+    has_fresh_tries: bool,
     /// The number to read and the pace, if the task allows the whole terminal.
     terminal: Option<(Option<Measure>, Option<SimDuration>)>,
     wanted: Vec<Wanted>,
@@ -179,6 +180,7 @@ impl TaskScheme {
             controls: task.controls.iter().map(|control| control.steps.clone()).collect(),
             hidden: [task.hides_slots, task.hides_pin],
             clock_waits: task.clock_waits,
+            has_fresh_tries: task.has_fresh_tries,
             terminal: task.terminal.as_ref().map(|terminal| (terminal.number, terminal.pace)),
             wanted: Wanted::of_task(&task.wanted),
             challenge: task.challenge.as_ref().map(ChallengeScheme::of),

@@ -8,12 +8,22 @@ use hashslot_view::scene::{ClientCard, ClientRole, LocalCopy, NodeScene};
 use super::{Kind, Row, Tone, addresses, keys, real_clients, slot_map, time, verbatim};
 use crate::Sources;
 
+/// The rows of a node about its passwords and its users.
+pub fn logins(scene: &NodeScene) -> Vec<Row> {
+    let access = &scene.access;
+    let password = access.has_password.then(|| {
+        let label = match access.sends_password {
+            true => message!("demands and sends a password"),
+            false => message!("password required"),
+        };
+        Row::tag(4, Tone::Own, label).or(message!("password"))
+    });
+    password.into_iter().chain(listed(9, message!("users"), &access.users)).collect()
+}
+
 /// The rows of a node about its password, its users, its limit of clients and its address.
 pub fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     let access = &scene.access;
-    let password = (access.has_password)
-        .then(|| Row::tag(9, Tone::Own, message!("password required")).or(message!("password")));
-    let users = listed(9, message!("users"), &access.users);
     let limit = (access.clients_max)
         .map(|max| Row::pair(9, verbatim("maxclients"), verbatim(max)).toned(Tone::Warn));
     let address = addresses::announced(sources, scene);
@@ -21,7 +31,7 @@ pub fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
         .then(|| Row::tag(2, Tone::Bad, message!("closed to clients")).or(message!("closed")));
     let bus = (access.is_bus_closed && sources.cover.is_none())
         .then(|| Row::tag(1, Tone::Bad, message!("bus port closed")).or(message!("no bus")));
-    [closed, bus, password, users, limit].into_iter().flatten().chain(address).collect()
+    closed.into_iter().chain(bus).chain(logins(scene)).chain(limit).chain(address).collect()
 }
 
 /// The title of a client's card.

@@ -100,6 +100,10 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     );
     rows.extend(replication::state(sources, node, scene));
     rows.extend(work::state(sources, node, scene));
+    // Who may read the keys matters even where no client is drawn.
+    if sources.layers.has(Layer::Keys) && !sources.layers.has(Layer::Clients) {
+        rows.extend(clients::logins(scene));
+    }
     for layer in ORDER.into_iter().filter(|&layer| sources.layers.has(layer)) {
         rows.extend(match layer {
             Layer::Keys => keys::rows(sources, node, scene),

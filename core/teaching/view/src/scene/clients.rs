@@ -136,6 +136,9 @@ pub struct HeldLock {
 pub struct Access {
     /// Whether a password is required.
     pub has_password: bool,
+    /// Whether the node would send a password to a master.
+    #[serde(default)]
+    pub sends_password: bool,
     /// The names of the ACL users other than `default`.
     pub users: Vec<String>,
     /// `maxclients`, if it differs from the default.
@@ -179,6 +182,7 @@ pub(super) fn access(context: &Context, node: &Subject) -> Access {
     };
     Access {
         has_password: node.gauges.has_password,
+        sends_password: !config.master_auth.is_empty(),
         users: node.gauges.users.iter().map(|user| quote_arg(user)).collect(),
         clients_max: Some(config.clients_max)
             .filter(|&max| max != hashslot_node::Config::default().clients_max),
