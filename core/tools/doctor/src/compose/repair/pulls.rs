@@ -15,7 +15,7 @@ use crate::symptoms::{ASK_IMAGES, Advice, Cause, Noun, Problem, Sighting, Subjec
 pub fn sightings(deployment: &Deployment) -> Vec<Sighting> {
     let first = |fails: fn(&Container) -> bool, cause, advice| {
         let container = deployment.containers.iter().find(|own| fails(own))?;
-        let symptom = warning(Problem::FRESH_PULL, "your-first-cluster").ask(ASK_IMAGES);
+        let symptom = warning(Problem::FRESH_PULL, "troubleshooting").ask(ASK_IMAGES);
         let subject = Subject::described(Noun::Name(container.name.clone()));
         let mut seen = Sighting::new(symptom.likely(cause).advice(advice), subject);
         seen.details.value = Some(container.image.name.clone());

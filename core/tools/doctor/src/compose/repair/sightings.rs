@@ -96,7 +96,7 @@ fn symptom(played: &Played, fault: &Fault) -> Symptom {
             return warning(Problem::NEEDS_SAME_ADDRESSES, "new-addresses")
                 .advice(Advice::ADDRESSES);
         }
-        Kind::Alone => return plain(Problem::RUNS_ALONE, "your-first-cluster"),
+        Kind::Alone => return plain(Problem::RUNS_ALONE, "troubleshooting"),
         Kind::Open => {
             return warning(Problem::UNPROTECTED, "security").advice(Advice::REQUIRE_PASSWORD);
         }
@@ -167,10 +167,10 @@ const fn plain(problem: Problem, lesson: &'static str) -> Symptom {
     warning(problem, lesson).advice(Advice::QUOTED_LINES)
 }
 
-const REJECTED: Symptom = plain(Problem::PROJECT_REJECTED, "your-first-cluster");
-const START: Symptom = plain(Problem::NO_START, "your-first-cluster");
-const ENDS: Symptom = plain(Problem::CONTAINER_ENDS, "your-first-cluster");
-const CREATE: Symptom = plain(Problem::CREATE_FAILS, "your-first-cluster");
+const REJECTED: Symptom = plain(Problem::PROJECT_REJECTED, "troubleshooting");
+const START: Symptom = plain(Problem::NO_START, "troubleshooting");
+const ENDS: Symptom = plain(Problem::CONTAINER_ENDS, "troubleshooting");
+const CREATE: Symptom = plain(Problem::CREATE_FAILS, "troubleshooting");
 const REPLICATE: Symptom =
     plain(Problem::CANNOT_REPLICATE, "when-is-a-write-safe").topic(Problem::REPLICATION_DOWN);
 const RESTART: Symptom =

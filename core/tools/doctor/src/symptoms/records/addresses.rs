@@ -87,7 +87,7 @@ records! {
             .advice(Advice::SERVER_ADDRESS)
             .ask(ASK_PING);
         const NOTHING_LISTENS: Symptom = UNREACHABLE
-            .lesson("your-first-cluster")
+            .lesson("from-outside")
             .likely(Cause::NOTHING_LISTENS)
             .or(&[Cause::INTERNAL_ADDRESS])
             .advice(Advice::FIND_SERVER)

@@ -17,7 +17,7 @@ records! {
         const REDIRECTED: Symptom = outage(Problem::REDIRECTED, "asking-the-wrong-server");
         /// The symptom of a redirect to a node without an address.
         const NO_ADDRESS: Symptom = REDIRECTED
-            .lesson("your-first-cluster")
+            .lesson("troubleshooting")
             .likely(Cause::NO_ADDRESS)
             .advice(Advice::NODES_CONF)
             .ask(ASK_NODES);

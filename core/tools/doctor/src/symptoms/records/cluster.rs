@@ -113,7 +113,7 @@ records! {
             "For new nodes, run redis-cli --cluster create. Otherwise start all masters, and only \
              then run redis-cli --cluster fix. First finish the move of each open slot, or fix can \
              lose its keys. On Valkey 9, fix can also lose the keys outside database 0.");
-        const UNASSIGNED: Symptom = outage(Problem::UNASSIGNED, "your-first-cluster")
+        const UNASSIGNED: Symptom = outage(Problem::UNASSIGNED, "troubleshooting")
             .topic(Problem::CLUSTER_DOWN)
             .possible(Cause::UNASSIGNED)
             .advice(Advice::UNASSIGNED)

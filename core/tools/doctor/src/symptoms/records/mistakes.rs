@@ -34,7 +34,7 @@ records! {
             "Since Redis 7.0, CLUSTER ADDSLOTSRANGE 0 5000 assigns a range.");
         const SLOT_CAUSES: &[Cause] = &[Cause::BAD_SLOT, Cause::SLOT_BRACES];
         const BAD_ARGUMENTS: Symptom =
-            warning(Problem::BAD_ARGUMENTS, "your-first-cluster").advice(Advice::USAGE);
+            warning(Problem::BAD_ARGUMENTS, "troubleshooting").advice(Advice::USAGE);
         sign Error(&[ErrorKind::AddressFormat], BAD_ARGUMENTS.certain(Cause::ADDRESS_FORMAT));
         sign Error(&[ErrorKind::BadOption], BAD_ARGUMENTS.certain(Cause::BAD_OPTION));
         sign Error(&[ErrorKind::WrongArity], BAD_ARGUMENTS.certain(Cause::WRONG_ARITY));
@@ -91,7 +91,7 @@ records! {
             "redis-cli has only shown its plan. Any answer but yes, even y, ends it silently.");
         advice CONFIRM: sentence!("advice-confirm",
             "Run create again, and type the whole word yes.");
-        const NOT_CONFIRMED: Symptom = outage(Problem::NOT_CREATED, "your-first-cluster")
+        const NOT_CONFIRMED: Symptom = outage(Problem::NOT_CREATED, "troubleshooting")
             .likely(Cause::NOT_CONFIRMED)
             .advice(Advice::CONFIRM)
             .ask(ASK_NODES);
@@ -106,7 +106,7 @@ records! {
         advice OLD_DIRECTORY: sentence!("advice-old-directory",
             "Stop it, and start it in the directory that has its old nodes.conf and its data. A \
              master that starts without its data also empties its replicas.");
-        const FORGOTTEN_CLUSTER: Symptom = outage(Problem::FORGOTTEN_CLUSTER, "your-first-cluster")
+        const FORGOTTEN_CLUSTER: Symptom = outage(Problem::FORGOTTEN_CLUSTER, "troubleshooting")
             .likely(Cause::OWN_CONF_LOST)
             .advice(Advice::OLD_DIRECTORY)
             .ask((|_| message!("This shows its present directory."), Node("CONFIG GET dir")));
@@ -123,7 +123,7 @@ records! {
             "While the node is stopped, copy the file. Then give the replica's line the shard-id \
              of its master.");
         const FILE_REFUSED: Symptom =
-            outage(Problem::FILE_REFUSED, "your-first-cluster").ask(ASK_LOG);
+            outage(Problem::FILE_REFUSED, "troubleshooting").ask(ASK_LOG);
         const TRAILING_COMMENT: Symptom =
             FILE_REFUSED.likely(Cause::TRAILING_COMMENT).advice(Advice::OWN_LINE);
         const OTHER_SHARD_ID: Symptom =

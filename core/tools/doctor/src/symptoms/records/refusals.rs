@@ -264,7 +264,7 @@ records! {
              cluster-enabled yes. Converting a server with data can lose keys.");
         sign Error(
             &[ErrorKind::ClusterDisabled],
-            outage(Problem::NO_CLUSTER, "your-first-cluster")
+            outage(Problem::NO_CLUSTER, "troubleshooting")
                 .certain(Cause::NO_CLUSTER)
                 .advice(Advice::NO_CLUSTER),
         );
@@ -345,7 +345,7 @@ records! {
         );
         sign Error(
             &[ErrorKind::ShellCommand],
-            warning(Problem::UNKNOWN_COMMAND, "your-first-cluster")
+            warning(Problem::UNKNOWN_COMMAND, "troubleshooting")
                 .certain(Cause::WRONG_PROMPT)
                 .advice(Advice::LEAVE_CLI),
         );

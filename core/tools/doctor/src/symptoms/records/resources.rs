@@ -54,7 +54,7 @@ records! {
         problem sentence!("problem-kernel-tuning", "A setting of the kernel slows {node}.", node);
         sign Log(rule(
             &[KernelTuning],
-            risk(Problem::KERNEL_TUNING, "your-first-cluster").advice(Advice::KERNEL),
+            risk(Problem::KERNEL_TUNING, "troubleshooting").advice(Advice::KERNEL),
         ));
     }
 
@@ -65,7 +65,7 @@ records! {
             "Match supervised, daemonize and pidfile to the unit that starts the server.");
         sign Log(rule(
             &[Supervision],
-            risk(Problem::SUPERVISION, "your-first-cluster").advice(Advice::SUPERVISED),
+            risk(Problem::SUPERVISION, "troubleshooting").advice(Advice::SUPERVISED),
         ));
     }
 

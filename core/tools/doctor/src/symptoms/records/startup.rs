@@ -106,7 +106,7 @@ records! {
             "Find the process with ss -ltnp. A cluster node also needs its port plus 10000.");
         advice BIND: sentence!("advice-bind", "List only addresses of this machine in bind.");
         const NO_START: Symptom = outage(Problem::NO_START, "restart-and-persistence");
-        const NO_LISTENING: Symptom = NO_START.lesson("your-first-cluster");
+        const NO_LISTENING: Symptom = NO_START.lesson("troubleshooting");
         const START: Alternatives = Alternatives {
             ends: &[Ready],
             rules: &[
@@ -184,7 +184,7 @@ records! {
                 ),
             ],
         };
-        const BAD_START: Symptom = NO_START.lesson("your-first-cluster");
+        const BAD_START: Symptom = NO_START.lesson("troubleshooting");
         const BAD_SENTINEL: Symptom = NO_START.lesson("sentinel").advice(Advice::SENTINEL_START);
         sign Error(
             &[ErrorKind::ReplicaofDirective],
@@ -227,7 +227,7 @@ records! {
         );
         sign Setting(
             NO_START.certain(Cause::REPLICAOF)
-                .lesson("your-first-cluster")
+                .lesson("troubleshooting")
                 .advice(Advice::REPLICAOF),
             &["cluster-enabled", "replicaof"],
             |config| config.is_file() && config.is_cluster() && config.is_replica(),

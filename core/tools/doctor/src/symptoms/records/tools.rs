@@ -182,7 +182,7 @@ records! {
             "Use six nodes, or three and --cluster-replicas 0.");
         sign Error(
             &[ErrorKind::TooFewNodes],
-            warning(Problem::FEW_NODES, "your-first-cluster")
+            warning(Problem::FEW_NODES, "troubleshooting")
                 .certain(Cause::FEW_NODES)
                 .advice(Advice::FEW_NODES),
         );
@@ -227,7 +227,7 @@ records! {
             "Use redis-cli --cluster of Redis 5 or later. It also manages older servers.");
         sign Error(
             &[ErrorKind::TribGemMissing, ErrorKind::OldCli],
-            warning(Problem::TOOL_FAILS, "your-first-cluster")
+            warning(Problem::TOOL_FAILS, "troubleshooting")
                 .certain(Cause::OLD_TOOL)
                 .advice(Advice::NEW_TOOL),
         );
