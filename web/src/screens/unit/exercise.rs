@@ -90,7 +90,7 @@ fn ways_to_act(exercise: &Exercise) -> Html {
     let is_long = forms.iter().any(|form| form.len() > IN_SENTENCE_MAX);
 
     let lead: Html = match (is_clicked, is_long) {
-        _ if exercise.has_fresh_tries => t!("Each try starts from the same cluster.").into(),
+        _ if exercise.has_fresh_tries => t!("Each try takes the one before it back.").into(),
         (false, _) if forms.is_empty() => return Html::default(),
         (true, _) if forms.is_empty() => t!("Click a server in the picture.").into(),
         (true, true) => t!("Click a node, or use the terminal:").into(),

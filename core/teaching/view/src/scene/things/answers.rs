@@ -59,6 +59,10 @@ pub(super) fn of(context: &Context) -> Vec<Answer> {
                 (Message::verbatim(code), AnswerKind::Refused)
             }
             Outcome::Replied(reply @ Reply::Null) => (reply_label(reply), AnswerKind::Nil),
+            // One key of several that is missing fails a checkout just as well.
+            Outcome::Replied(reply @ Reply::Array(values)) if values.contains(&Reply::Null) => {
+                (reply_label(reply), AnswerKind::Nil)
+            }
             Outcome::Replied(reply) => (reply_label(reply), AnswerKind::Served),
         };
         let words = if is_known { call.args.len().min(WORDS_MAX) } else { 0 };
