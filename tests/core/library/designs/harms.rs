@@ -114,6 +114,13 @@ fn without_gossip_a_dead_master_is_never_replaced() {
 
 #[test]
 fn a_key_has_two_values_if_any_master_takes_it() {
+    // The case writes one key, with another value at each of two masters.
+    let further_holders = |session: &Session, _| {
+        let nodes = session.world().servers().map(|(.., server)| &server.node);
+        let holders = nodes.filter(|node| node.master().is_none() && !node.keyspace().is_empty());
+        holders.count() as u64 - 1
+    };
+    check(Design::AnyMaster, further_holders, (1, 20), 0);
     check(Design::AnyMaster, |run, at| misses(run, at, "\"bob\""), (1, 20), 0);
 }
 
