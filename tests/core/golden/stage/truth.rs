@@ -130,6 +130,7 @@ impl Truth {
                 continue;
             }
 
+            let has_sentinels = shown.stage.nodes.iter().any(|it| it.role == RoleOnStage::Sentinel);
             match crown.succession {
                 Succession::Elected => {
                     let election = things.election_of(crown.port).expect("the votes are shown");
@@ -137,9 +138,8 @@ impl Truth {
                     assert!(arrived as u64 >= election.needed, "{election:?}");
                 }
                 Succession::Unasked => assert!(!shown.scene.designs.is_redis()),
-                Succession::Appointed => {
-                    assert!(shown.stage.nodes.iter().any(|it| it.role == RoleOnStage::Sentinel));
-                }
+                // Sentinels appoint a master, and the old one starts as a master again.
+                Succession::Appointed | Succession::Founded if has_sentinels => {}
                 // Under this design, an old master takes the crown back by its claim alone.
                 Succession::Founded if shown.scene.designs.has(Design::LastClaimWins) => {}
                 other => panic!("the crown has gone to {} as {other:?}", crown.port),
