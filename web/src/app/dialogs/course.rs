@@ -57,7 +57,7 @@ pub fn Course(props: &Props) -> Html {
                     <button type="button" onclick={on_close}>{ t!("Change nothing") }</button>
                 </p>
             } else {
-                <p role="status">{ t!("The course starts again with level 1.") }</p>
+                <p role="status">{ t!("The course starts again with chapter 1.") }</p>
                 <p class="buttons">
                     <button class="primary" type="button" onclick={on_close}>
                         { t!("Start") }
