@@ -6,7 +6,7 @@ use hashslot_lesson::format::Move;
 
 use super::LessonFile;
 
-/// Where a task is a choice among buttons, the right one also wins after a wrong one.
+/// Asserts that a solution of one button press still solves its task after any other button.
 pub fn forgives_a_wrong_button(file: &LessonFile) {
     let mut player = Player::in_mode(file.parse().into(), Mode::Test);
     loop {

@@ -67,7 +67,8 @@ fn a_failover_beside_a_question_of_redis_cli_is_no_reshard() {
 
 #[test]
 fn no_master_votes_in_the_failover_of_sentinels() {
-    let (servers, steps) = ("sentinel: { replicas: 1, down-after: 2s, seed: 1 }", ["$ kill 7000"]);
+    let servers = "sentinel: { replicas: 1, down-after: 2s, seed: 1 }";
+    let steps = ["$ kill 7000"];
     let shown = press(&mut at_task(servers, "", &[&steps]), &steps);
     assert_eq!(shown.level.unwrap().caption.unwrap().english(), "7001 has taken over.");
 }

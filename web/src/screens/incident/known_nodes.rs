@@ -46,7 +46,7 @@ pub fn KnownNodes(props: &Props) -> Html {
             <div class="known-cards" tabindex="-1">{ for cards }</div>
             if !incident.has_ended() { { buttons(is_cluster, &client) } }
             if incident.nodes.iter().any(|node| node.log.is_some()) {
-                <p class="cluster-actions log-clock"><span>
+                <p class="cluster-actions"><span>
                     { t!("The logs have the simulator's clock, on which the caller's whole story \
                           took only minutes.") }
                 </span></p>

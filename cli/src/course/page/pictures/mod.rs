@@ -12,7 +12,7 @@ use maud::Markup;
 
 pub use chapters::PICTURES;
 
-/// What the card of a lesson, a level or an incident shows beside its title.
+/// The thumbnail and the question on the card of a lesson, a level or an incident.
 pub struct Poster {
     id: &'static str,
     /// The question that the unit answers. It is translatable.
