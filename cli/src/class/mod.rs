@@ -80,7 +80,7 @@ Exit codes:
 #[derive(Debug, Parser)]
 #[command(after_help = EXAMPLES)]
 pub struct ClassArgs {
-    /// In order: built-in lessons, `levels` for all levels, lessons of your own, or folders
+    /// In order: `course`, `levels`, built-in lessons, lessons of your own, or folders
     #[arg(value_name = "LESSON|FOLDER", value_hint = ValueHint::AnyPath, required = true)]
     lessons: Vec<OsString>,
     /// The folder that keeps the class [default: class- and the first name]

@@ -26,6 +26,7 @@ const OF_LEVEL: &str = "\
 moves               lists what you can type in this task
 hint                gives a hint
 undo                takes your last move back
+again               in an experiment: begins the task again
 Enter               plays a solution
 done, skip          in a challenge: plays the day, or goes on without it
 why 7000            explains a node's state
