@@ -23,7 +23,7 @@ impl Checkout {
         for name in ["conformance", "report.sh"] {
             symlink(root().join(".ci").join(name), ci.join(name)).unwrap();
         }
-        for name in ["cargo", "setup", "docker", "portable", "fuzz", "tests"] {
+        for name in ["cargo", "setup", "docker", "portable", "fuzz", "tests", "redis-suite"] {
             symlink(root().join("tests/it/conformance_mock.sh"), ci.join(name)).unwrap();
         }
         fs::write(checkout.0.path().join(".gitignore"), "target").unwrap();

@@ -15,6 +15,9 @@ SUITE is one of these. TREE is a copy of its source, with the tests:
 PROGRAM is the finished `hashslot`. A part is a unit such as `unit/type/set`, or a file such as
 `02-failover` or `tests/test_cluster.py`; without one, all parts run that fit a cluster. All need
 redis-server and redis-cli.
+
+With --distinct-min, the run has a verdict. Its exit code is 1 if fewer distinct tests pass on
+hashslot, or if a test fails there that no --may-fail names.
 """
 
 import argparse
@@ -220,6 +223,17 @@ def run(suite, part, side, log):
     return passed, failed + late
 
 
+def shortfalls(passed: list[str], failed: list[str], options: argparse.Namespace) -> list[str]:
+    """Returns the ways in which hashslot's results are worse than the options allow."""
+    found = [f"unexpected failure: {name}" for name in failed if name not in options.may_fail]
+
+    # A file that breaks off reports no failure for its remaining tests.
+    distinct = len(set(passed))
+    if distinct < options.distinct_min:
+        found.append(f"{distinct} distinct tests passed, but {options.distinct_min} must")
+    return found
+
+
 def main():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
@@ -230,13 +244,18 @@ def main():
     parser.add_argument("parts", nargs="*")
     parser.add_argument("--only", choices=SIDES, help="run one side")
     parser.add_argument("--logs", type=Path, help="keep here what the tests print")
+    parser.add_argument("--distinct-min", type=int, help="the tests that must pass on hashslot")
+    parser.add_argument("--may-fail", action="append", default=[], metavar="TEST")
     options = parser.parse_intermixed_args()
+    if options.distinct_min is not None and options.only == "real":
+        parser.error("--distinct-min judges hashslot, which --only real leaves out")
     suite = SUITES[options.suite](options.tree.resolve())
     logs = (options.logs or Path(tempfile.mkdtemp())).resolve()
     logs.mkdir(parents=True, exist_ok=True)
 
     sides = [options.only] if options.only else list(SIDES)
     all_passed = {side: [] for side in sides}
+    all_failed = {side: [] for side in sides}
     empty_parts = []
     print(f"{'part':<36}", *(f"{side:>9}" for side in sides), "  seconds", flush=True)
     for part in options.parts or suite.parts():
@@ -247,6 +266,7 @@ def main():
                 log = logs / f"{part.replace('/', '-')}.{side}.log"
                 passed[side], failed[side] = run(suite, part, side, log)
             all_passed[side] += passed[side]
+            all_failed[side] += failed[side]
             seconds.append(f"{time.monotonic() - started:.0f}")
         if not any(passed.values()) and not any(failed.values()):
             empty_parts.append(part)
@@ -263,6 +283,11 @@ def main():
     if empty_parts:
         print("No test ran in:", ", ".join(empty_parts))
     print(f"What the tests printed is in {logs}", file=sys.stderr)
+
+    if options.distinct_min is not None:
+        problems = shortfalls(all_passed["hashslot"], all_failed["hashslot"], options)
+        if problems:
+            sys.exit("\n".join(problems))
 
 
 if __name__ == "__main__":
