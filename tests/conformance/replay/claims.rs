@@ -150,7 +150,7 @@ fn the_claims_of_all_lessons_with_experiments_are_confirmed_in_containers() {
 fn a_lesson_of_which_nothing_is_played_is_not_equal() {
     let Some(_) = program() else { return };
     let folder = folder("nothing-played");
-    for option in ["--no-experiments", "--fast", "--step"] {
+    for option in ["--no-experiments", "--step"] {
         let output = replay(&folder, ONLY_AN_EXPERIMENT, &["--json", option]);
         let report = report_in(&output);
         assert_eq!((code(&output), &report["outcome"]), (2, &"incomplete".into()), "{option}");
@@ -159,6 +159,18 @@ fn a_lesson_of_which_nothing_is_played_is_not_equal() {
         assert!(claim["why"].as_str().unwrap().contains(option), "{claim}");
         assert_eq!(code(&replay(&folder, ONLY_AN_EXPERIMENT, &["--dry-run", option])), 2);
     }
+}
+
+#[test]
+fn fast_plays_a_lesson_that_has_only_experiments_as_it_is_written() {
+    let (Some(_), true) = (program(), can_partition()) else { return };
+    let folder = folder("only-experiments");
+    let lesson = ONLY_AN_EXPERIMENT.replace("node-timeout: 2s", "node-timeout: 3s");
+    let attempt = || if_confirmed("", report_in(&replay(&folder, &lesson, &["--json", "--fast"])));
+    let report = retry("only an experiment, with --fast", 2, attempt).unwrap();
+
+    assert_eq!(claims_with(&report, "confirmed").len(), 1, "{report}");
+    assert_eq!(report["node_timeout_ms"], 3000);
 }
 
 #[test]

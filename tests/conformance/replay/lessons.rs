@@ -210,8 +210,9 @@ fn assert_documented(name: &str, report: &Value) {
     let results = documented_results().replace('\n', " ");
     let explained = report["explained"].as_array().expect("it is a list").iter();
     let sections = explained.filter_map(|difference| difference["rule"]["section"].as_str());
-    let seeds = format!("{} seeds", report["seeds"]);
-    for phrase in sections.map(|section| format!("[{section}]")).chain([seeds]) {
+    // A lesson that has only experiments has no run of its own to simulate.
+    let seeds = (report["steps"] != 0).then(|| format!("{} seeds", report["seeds"]));
+    for phrase in sections.map(|section| format!("[{section}]")).chain(seeds) {
         assert!(results.contains(&phrase), "{name}: docs/real-clusters.md lacks {phrase}");
     }
 }

@@ -25,4 +25,4 @@ mod verdict;
 
 pub use experiment::Progress;
 pub use main_run::MainRun;
-pub use plan::{ClaimPlan, Experiment, Scope};
+pub use plan::{ClaimPlan, Experiment, Scope, has_main_run};

@@ -11,7 +11,8 @@ use super::findings::LeftOut;
 use super::verdict;
 use crate::diff::{ClaimKind, ClaimReport};
 use crate::plan::{
-    Destination, ReplayPlan, check_experiment, is_only_for_experiments, lines_of, require_real,
+    Destination, Pace, ReplayPlan, check_experiment, is_only_for_experiments, lines_of,
+    require_real,
 };
 
 /// The time that new nodes usually need to start and to form their cluster.
@@ -67,7 +68,7 @@ impl ClaimPlan {
             tasks: claims.tasks.iter().map(place).collect(),
             written: Arc::clone(written),
             unplayed: claims.unplayed.clone(),
-            has_main_run: !steps_of(plan).is_empty(),
+            has_main_run: has_main_run(&plan.lesson),
         }
     }
 
@@ -134,13 +135,23 @@ impl Experiment {
     }
 }
 
-/// The steps of the lesson's own run, each with its line. The final wait has none.
+/// Whether the lesson's own run has any step for real nodes.
+pub fn has_main_run(lesson: &Arc<Lesson>) -> bool {
+    !written_steps(lesson, Pace::as_written(lesson.front.cluster.node_timeout)).is_empty()
+}
+
+/// The steps of the lesson's own run, each with its line.
 pub(super) fn steps_of(plan: &ReplayPlan) -> Vec<(usize, Step)> {
+    written_steps(&plan.lesson, plan.pace)
+}
+
+/// Leaves out the final wait, which has no line.
+fn written_steps(lesson: &Arc<Lesson>, pace: Pace) -> Vec<(usize, Step)> {
     let written = |(number, line)| match line {
         Line::Step(step) if number > 0 => Some((number, step)),
         _ => None,
     };
-    lines_of(&plan.lesson, plan.pace).into_iter().filter_map(written).collect()
+    lines_of(lesson, pace).into_iter().filter_map(written).collect()
 }
 
 fn place_of(task: &TaskClaims, written: &Arc<Lesson>, plan: &ReplayPlan, scope: Scope) -> Place {

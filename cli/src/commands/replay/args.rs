@@ -7,17 +7,18 @@ use clap::{Parser, ValueEnum, ValueHint};
 use hashslot::failure::Failure;
 use hashslot::lessons::LessonParser;
 use hashslot::overwritten;
-use hashslot::real::claims::Scope;
+use hashslot::real::claims::{Scope, has_main_run};
 use hashslot::real::{Fault, Location, TargetKind};
 use hashslot::serve::real::PageArgs;
 
+use super::NamedLesson;
 use super::target::ReplayTarget;
 use crate::remote::ConnectArgs;
 
 const EXAMPLES: &str = "\
 Examples:
   hashslot replay is-it-really-dead                  a chapter and its experiments, in 3 minutes
-  hashslot replay is-it-really-dead --no-experiments
+  hashslot replay when-is-a-write-safe --no-experiments
   hashslot replay level-8 --open                     lose a write, in the browser
   hashslot replay level-6 --on docker --step         in containers, step by step
   hashslot replay level-4 --on redis.example:6379    on your cluster, as a guest
@@ -125,8 +126,23 @@ impl ReplayArgs {
 
     /// Returns how much of a lesson the options let new nodes play.
     pub fn scope(&self) -> Scope<'static> {
+        self.scope_if(self.fast)
+    }
+
+    /// Returns how much of this lesson is played.
+    pub(super) fn scope_for(&self, named: &NamedLesson) -> Scope<'static> {
+        self.scope_if(self.is_fast_for(named))
+    }
+
+    /// Whether `--fast` applies. It shortens a lesson's own run and drops the experiments, which
+    /// would leave nothing of a lesson that has only experiments.
+    pub(super) fn is_fast_for(&self, named: &NamedLesson) -> bool {
+        self.fast && has_main_run(&named.lesson)
+    }
+
+    fn scope_if(&self, is_fast: bool) -> Scope<'static> {
         let scopes = [
-            (self.fast, Scope::Retimed("--fast")),
+            (is_fast, Scope::Retimed("--fast")),
             (self.step, Scope::Retimed("--step")),
             (self.open, Scope::Retimed("--open")),
             (self.keep, Scope::MainRun("--keep")),

@@ -22,8 +22,8 @@ pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Re
         let lesson = &named.lesson;
         let name = sanitize(named.short_name());
         progress::set(format!("planning {name}"));
-        let mut plan =
-            ReplayPlan::new(lesson, destination.clone(), args.fast).map_err(target_failure)?;
+        let mut plan = ReplayPlan::new(lesson, destination.clone(), args.is_fast_for(named))
+            .map_err(target_failure)?;
         let claims = plan_claims(named, &mut plan, args);
         let ReplayPlan { obstacles, changes, .. } = plan;
         playing += usize::from(obstacles.is_empty());
@@ -37,7 +37,7 @@ pub fn list(lessons: &[NamedLesson], on: &ReplayTarget, args: &ReplayArgs) -> Re
             if !changes.is_empty() {
                 writeln!(out, "  it would {}", sanitize(&changes.join("; ")))?;
             }
-            if matches!(on, ReplayTarget::Own(_)) && args.scope() == Scope::Whole {
+            if matches!(on, ReplayTarget::Own(_)) && args.scope_for(named) == Scope::Whole {
                 write!(out, "{}", describe_experiments(&claims))?;
             }
         } else {

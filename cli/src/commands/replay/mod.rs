@@ -120,12 +120,10 @@ fn enter_own_network(
     socket: Option<&mut Socket>,
     args: &ReplayArgs,
 ) -> Result<(), Failure> {
-    let tasks = lessons.iter().flat_map(|named| &named.claims.tasks);
+    let whole = lessons.iter().filter(|named| args.scope_for(named) == Scope::Whole);
+    let tasks = whole.flat_map(|named| &named.claims.tasks);
     let experiments = tasks.filter_map(|task| task.run.as_ref());
-    let steps: Vec<Step> = match args.scope() {
-        Scope::Whole => experiments.flat_map(|run| run.steps().cloned()).collect(),
-        Scope::MainRun(_) | Scope::Retimed(_) => Vec::new(),
-    };
+    let steps: Vec<Step> = experiments.flat_map(|run| run.steps().cloned()).collect();
     let lessons = Vec::from_iter(lessons.iter().map(|named| Arc::clone(&named.lesson)));
 
     let restart = restart_in_own_network(&lessons).or_else(|| restart_for_steps(&steps));

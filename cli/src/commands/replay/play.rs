@@ -27,8 +27,8 @@ pub fn replay(
     socket: Option<&mut Socket>,
 ) -> Result<Findings, Failure> {
     progress::begin_phases("planning");
-    let mut plan =
-        ReplayPlan::new(&named.lesson, on.open(args)?, args.fast).map_err(target_failure)?;
+    let mut plan = ReplayPlan::new(&named.lesson, on.open(args)?, args.is_fast_for(named))
+        .map_err(target_failure)?;
     if stop::is_requested() {
         return Err(Failure::Interrupted);
     }
@@ -62,7 +62,7 @@ pub fn replay(
 
 /// Plans the claims. If they leave nothing to compare, that is an obstacle to the whole lesson.
 pub fn plan_claims(named: &NamedLesson, plan: &mut ReplayPlan, args: &ReplayArgs) -> ClaimPlan {
-    let claims = ClaimPlan::new(&named.written, &named.claims, plan, args.scope());
+    let claims = ClaimPlan::new(&named.written, &named.claims, plan, args.scope_for(named));
 
     // With these options, the nodes themselves are of use.
     let wants_nodes = args.keep || args.open;
