@@ -20,8 +20,8 @@ use crate::widgets::stage::use_size;
 
 /// The parts of the column that are read one after the other.
 const UNREAD: &str = ":is(.lesson-block > :not(.transcript, .challenge, .repairs, .go-on), \
-    .step.done, .verdict > *, .challenge > section, .closing > *, .ending, #successor)\
-    :not([data-read])";
+    .step.done, .verdict > *, .outcome > p, .challenge > section, .closing > *, .ending, \
+    #successor):not([data-read])";
 /// The space that stays above the first unread part, and below the next action, in pixels.
 const MARGIN_PX: f64 = 14.0;
 /// The height of a challenge's buttons, which stay at the foot of the column.
