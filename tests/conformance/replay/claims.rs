@@ -13,24 +13,27 @@ use hashslot::real::TargetKind;
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{BUILTIN_LESSONS, Lab, Request, RequestKind, ResponseKind};
 use hashslot_tests::binary;
-use hashslot_tests::live::engine::{HELPER_IMAGE, HELPER_VAR, docker, image};
+use hashslot_tests::live::engine::docker;
 use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::retry::retry;
 use serde_json::Value;
 
 use super::command::processes_in;
 use super::common::{code, command, folder, replay, text};
-use super::lessons::is_selected;
+use super::lessons::{choose_servers, is_selected};
+use super::playable::can_play;
 
 /// A real shop must keep up with its customers, so few lessons run at once.
 const CONCURRENCY: usize = 2;
 
-/// The claims of the course that real nodes cannot show, each with its chapter. They need a key of
-/// a declared size, a count of writes that no reply has, and a copy of the cluster.
-const ONLY_SIMULATED: [(&str, &str); 3] = [
+/// The claims that real nodes cannot show, each with its lesson. They need a key of a declared
+/// size, a count of writes that no reply has, or a copy of the cluster. The README counts the first
+/// three, which are those of the course.
+const ONLY_SIMULATED: [(&str, &str); 4] = [
     ("how-keys-move", "failovers >= 1"),
     ("a-server-comes-back", "writes behind <= 5"),
     ("could-you-do-better", "survives any machine"),
+    ("troubleshooting", "writes behind >= 10"),
 ];
 
 /// A lesson whose own run has no step.
@@ -68,9 +71,7 @@ fn report_in(output: &Output) -> Value {
 fn replay_builtin(name: &str, on: TargetKind) -> Value {
     let mut command = Command::new(binary());
     command.args(["replay", name, "--json", "--on", on.name()]);
-    if on == TargetKind::Docker {
-        command.args(["--image", &image()]).env(HELPER_VAR, HELPER_IMAGE);
-    }
+    choose_servers(&mut command, name, on);
     report_in(&command.output().unwrap())
 }
 
@@ -118,7 +119,8 @@ fn the_first_chapter_is_confirmed_on_processes_and_in_containers() {
 
 fn assert_all_confirmed(on: TargetKind) {
     let with_experiments = BUILTIN_LESSONS.iter().filter(|it| it.source.contains("\ndesign: "));
-    let names = Vec::from_iter(with_experiments.filter(|it| is_selected(it)).map(|it| it.id));
+    let playable = with_experiments.filter(|it| is_selected(it) && can_play(it.source, on));
+    let names = Vec::from_iter(playable.map(|it| it.id));
     let results = parallel::map(&names, CONCURRENCY, |name| {
         retry(&format!("{name} on {on}"), 2, || if_confirmed(name, replay_builtin(name, on)))
     });

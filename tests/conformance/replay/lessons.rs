@@ -40,6 +40,14 @@ fn replay(name: &str, on: TargetKind) -> Value {
 /// Like [`replay`], with a command that starts the program.
 fn replay_with(mut command: Command, name: &str, on: TargetKind) -> Value {
     command.args(["replay", name, "--fast", "--report", "json", "--on", on.name()]);
+    choose_servers(&mut command, name, on);
+    let output = command.output().expect("the binary runs");
+    let report = serde_json::from_slice(&output.stdout);
+    report.unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
+}
+
+/// Tells a replay of the lesson `name` where the tests keep the servers that it needs.
+pub(super) fn choose_servers(command: &mut Command, name: &str, on: TargetKind) {
     let builtin = BUILTIN_LESSONS.iter().find(|lesson| lesson.id == name);
     let newer = builtin.filter(|lesson| needs_newer_server(lesson));
     if let Some(front) = newer.and_then(|lesson| FrontMatter::parse(lesson.source)) {
@@ -50,9 +58,6 @@ fn replay_with(mut command: Command, name: &str, on: TargetKind) -> Value {
     if on == TargetKind::Docker {
         command.args(["--image", &image()]).env(HELPER_VAR, HELPER_IMAGE);
     }
-    let output = command.output().expect("the binary runs");
-    let report = serde_json::from_slice(&output.stdout);
-    report.unwrap_or_else(|_| panic!("{name}: {}", text(&output.stderr)))
 }
 
 /// Returns the report of an equal run, or else what differs in the second one.

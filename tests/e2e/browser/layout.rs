@@ -69,8 +69,10 @@ async fn nothing_is_covered_on_a_phone() {
 
 #[tokio::test]
 async fn nothing_is_covered_on_a_small_phone() {
-    // The second has a figure above a block of steps, and the third a long introduction.
-    let usual = ["both-sides-keep-selling", "how-keys-move", "paid-but-no-order"];
+    // The second has a figure above a block of steps, the third a long introduction, and the
+    // fourth a long text below the result of a repair.
+    let usual =
+        ["both-sides-keep-selling", "how-keys-move", "paid-but-no-order", "planned-failover"];
     inspect(Screen { width: 360, height: 640 }, &usual).await;
 }
 
