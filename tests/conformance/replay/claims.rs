@@ -12,10 +12,11 @@ use hashslot::parallel;
 use hashslot::real::TargetKind;
 use hashslot_core::lab::level::LevelRequest;
 use hashslot_core::lab::{BUILTIN_LESSONS, Lab, Request, RequestKind, ResponseKind};
-use hashslot_tests::binary;
+use hashslot_lab::CHAPTERS;
 use hashslot_tests::live::engine::docker;
 use hashslot_tests::live::{can_partition, program};
 use hashslot_tests::retry::retry;
+use hashslot_tests::{binary, root};
 use serde_json::Value;
 
 use super::command::processes_in;
@@ -117,7 +118,8 @@ fn the_first_chapter_is_confirmed_on_processes_and_in_containers() {
     }
 }
 
-fn assert_all_confirmed(on: TargetKind) {
+/// Returns the report of each lesson, with its ID.
+fn assert_all_confirmed(on: TargetKind) -> Vec<(&'static str, Value)> {
     let with_experiments = BUILTIN_LESSONS.iter().filter(|it| it.source.contains("\ndesign: "));
     let playable = with_experiments.filter(|it| is_selected(it) && can_play(it.source, on));
     let names = Vec::from_iter(playable.map(|it| it.id));
@@ -132,14 +134,34 @@ fn assert_all_confirmed(on: TargetKind) {
     }
     println!("on {on}: {confirmed} claims confirmed, {unchecked} not checked");
 
-    let wrong: Vec<String> = results.into_iter().filter_map(Result::err).collect();
+    let wrong: Vec<String> = results.iter().filter_map(|it| it.clone().err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    names.into_iter().zip(results.into_iter().flatten()).collect()
+}
+
+/// Compares the README's sentence of evidence with the reports, if all chapters have been played.
+fn assert_readme_counts(reports: &[(&str, Value)]) {
+    let course = CHAPTERS[0].lessons;
+    let chapters = Vec::from_iter(reports.iter().filter(|(id, _)| course.contains(id)));
+    if chapters.len() < course.len() {
+        assert!(std::env::var("SCRIPT").is_ok(), "a chapter has no experiment");
+        return;
+    }
+
+    let count = |verdict| -> usize {
+        chapters.iter().map(|(_, report)| claims_with(report, verdict).len()).sum()
+    };
+    let (confirmed, all) = (count("confirmed"), count("confirmed") + count("not_checked"));
+    let readme = fs::read_to_string(root().join("README.md")).unwrap();
+    for phrase in [format!("makes {all} claims"), format!("has confirmed {confirmed}]")] {
+        assert!(readme.contains(&phrase), "the README does not say: {phrase}");
+    }
 }
 
 #[test]
 fn the_claims_of_all_lessons_with_experiments_are_confirmed_on_processes() {
     let (Some(_), true) = (program(), can_partition()) else { return };
-    assert_all_confirmed(TargetKind::Processes);
+    assert_readme_counts(&assert_all_confirmed(TargetKind::Processes));
 }
 
 #[test]
