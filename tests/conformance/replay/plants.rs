@@ -34,7 +34,7 @@ enum Plant {
     Request(&'static str, &'static str, &'static str),
     /// Every message on the cluster bus announces the replication offset 0.
     NoOffset,
-    /// A replica takes over as soon as it suspects its master, without any vote.
+    /// A replica takes over, without any vote, once its master's writes have stopped for 3 seconds.
     TakesOverAlone,
 }
 
@@ -83,12 +83,14 @@ fn planted(folder: &Path, server: &ServerBinary, plant: Plant, lesson: &str) -> 
 }
 
 /// Polls the server that the script is about to become, and ends with it. It is forked twice, so
-/// that the server inherits no child.
+/// that the server inherits no child. It does not wait for PFAIL, which gossip about the master can
+/// put off beyond the end of an experiment.
 const WATCHER: &str = r#"host=$(awk '$1 == "bind" { print $2 }' "$1" | tail -n 1)
 port=$(awk '$1 == "port" { print $2 }' "$1" | tail -n 1)
 ( (while kill -0 $$; do
-    redis-cli -h "$host" -p "$port" CLUSTER NODES |
-        awk '/myself,slave/ { own = $4 } /fail/ { lost[$1] = 1 } END { exit !lost[own] }' &&
+    redis-cli -h "$host" -p "$port" INFO replication keyspace |
+        awk -F : '/^master_last_io/ { age = $2 + 0 } /^db0/ { has_keys = 1 }
+            END { exit !(has_keys && age >= 3) }' &&
         redis-cli -h "$host" -p "$port" CLUSTER FAILOVER TAKEOVER
     sleep 0.5
 done) </dev/null >/dev/null 2>&1 & )"#;
@@ -183,7 +185,6 @@ fn a_plant_that_falsifies_a_lesson_is_found_at_its_line() {
 
 /// A chapter, a plant that falsifies its main point, and the claim that states this point.
 const MAIN_POINTS: [(&str, Plant, &str); 7] = [
-    // The two nodes keep replacing each other, so `failovers = 0` can hold at the end.
     ("is-it-really-dead", TakesOverAlone, "lost = 0"),
     ("which-replica-takes-over", NoOffset, "7003 is master"),
     ("both-sides-keep-selling", Setting("--cluster-node-timeout 15000"), "lost <= 60"),
