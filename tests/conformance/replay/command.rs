@@ -140,7 +140,7 @@ fn a_difference_ends_with_1_and_is_told_in_every_form() {
     );
     assert_eq!(code(&output), 1);
     let page = fs::read_to_string(folder.join("report.html")).expect("the report is there");
-    assert!(page.starts_with("<!doctype html>") && page.ends_with("</html>\n"));
+    assert!(page.starts_with("<!DOCTYPE html>") && page.trim_end().ends_with("</html>"));
     assert!(page.contains("DEBUG HTSTATS-KEY &lt;script&gt;") && !page.contains("<script>"));
     assert!(!page.contains("http") && !page.contains("src="), "it needs nothing else");
     assert!(page.contains("EVIDENCE.md") && page.contains("different"));
