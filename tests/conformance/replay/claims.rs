@@ -28,13 +28,14 @@ use super::playable::can_play;
 const CONCURRENCY: usize = 2;
 
 /// The claims that real nodes cannot show, each with its lesson. They need a key of a declared
-/// size, a count of writes that no reply has, or a copy of the cluster. The README counts the first
-/// three, which are those of the course.
-const ONLY_SIMULATED: [(&str, &str); 4] = [
+/// size, a count that no reply has, or a copy of the cluster. The README counts the first three,
+/// which are those of the course.
+const ONLY_SIMULATED: [(&str, &str); 5] = [
     ("how-keys-move", "failovers >= 1"),
     ("a-server-comes-back", "writes behind <= 5"),
     ("could-you-do-better", "survives any machine"),
     ("troubleshooting", "writes behind >= 10"),
+    ("rolling-upgrade", "moves >= 1"),
 ];
 
 /// A lesson whose own run has no step.
