@@ -224,9 +224,7 @@ fn nodes_keep_their_addresses_in_any_order_of_restarts() {
 
 #[test]
 fn nodes_that_announce_their_names_can_be_lent() {
-    // While a name has no container, the engine would forward its lookup to the host's resolver.
-    let own_dns = |file: String| file.replace("    ports:", "    dns: 127.0.0.1\n    ports:");
-    let cluster = ComposeCluster::edited(Layout::Names, own_dns);
+    let cluster = ComposeCluster::up(Layout::Names);
     let Some(lender) = cluster.and_then(Lender::of) else { return };
     let lines = [
         "$ partition 7000 | 7001 7002",
