@@ -223,12 +223,17 @@ def run(suite, part, side, log):
     return passed, failed + late
 
 
+def count_distinct(names: list[str]) -> int:
+    """Ignores the numbers in the names, which some tests draw at random."""
+    return len({re.sub(r"\d+", "", name) for name in names})
+
+
 def shortfalls(passed: list[str], failed: list[str], options: argparse.Namespace) -> list[str]:
     """Returns the ways in which hashslot's results are worse than the options allow."""
     found = [f"unexpected failure: {name}" for name in failed if name not in options.may_fail]
 
     # A file that breaks off reports no failure for its remaining tests.
-    distinct = len(set(passed))
+    distinct = count_distinct(passed)
     if distinct < options.distinct_min:
         found.append(f"{distinct} distinct tests passed, but {options.distinct_min} must")
     return found
@@ -279,7 +284,7 @@ def main():
 
     print(f"{'all':<36}", *(f"{len(all_passed[side]):>9}" for side in sides))
     # A suite can repeat the same tests to set up each file.
-    print(f"{'distinct names':<36}", *(f"{len(set(all_passed[side])):>9}" for side in sides))
+    print(f"{'distinct names':<36}", *(f"{count_distinct(all_passed[side]):>9}" for side in sides))
     if empty_parts:
         print("No test ran in:", ", ".join(empty_parts))
     print(f"What the tests printed is in {logs}", file=sys.stderr)
