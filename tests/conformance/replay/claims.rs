@@ -152,7 +152,9 @@ fn assert_readme_counts(reports: &[(&str, Value)]) {
     let count = |verdict| -> usize {
         chapters.iter().map(|(_, report)| claims_with(report, verdict).len()).sum()
     };
-    let (confirmed, all) = (count("confirmed"), count("confirmed") + count("not_checked"));
+    let confirmed = count("confirmed");
+    let all = confirmed + count("not_checked");
+
     let readme = fs::read_to_string(root().join("README.md")).unwrap();
     for phrase in [format!("makes {all} claims"), format!("has confirmed {confirmed}]")] {
         assert!(readme.contains(&phrase), "the README does not say: {phrase}");
