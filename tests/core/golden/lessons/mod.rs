@@ -42,7 +42,9 @@ pub fn trials() -> Vec<Trial> {
     trials.push(trial("lessons/the_course_is_complete", move || {
         form::assert_course(&files);
         other_servers::assert_lists_only(&files);
-        lab::assert_opinions_are_seen(&files);
+    }));
+    trials.push(trial("lessons/opinions_and_labels_are_seen", || {
+        lab::assert_opinions_are_seen(&LessonFile::lessons());
     }));
     trials.push(trial("lessons/begin_where_their_level_ends", deeper::assert_linked_lessons));
     trials.push(trial("lessons/no_listed_unit_has_a_goal", deeper::assert_no_goals));
