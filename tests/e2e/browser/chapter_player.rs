@@ -30,8 +30,7 @@ pub async fn play_chapter(player: &Player, chapter: &BuiltinLesson) {
         if player.has(OPEN_REPAIRS).await {
             repair(player).await;
         } else if player.has(OPEN_TASK).await {
-            let block = page.evaluate("return +document.querySelector('main').dataset.open;").await;
-            let block = block.as_u64().unwrap() as usize;
+            let block = open_block(player).await;
             let gestures = solutions.remove(&block);
             let gestures = gestures.unwrap_or_else(|| panic!("block {block} is still open"));
 
@@ -41,6 +40,12 @@ pub async fn play_chapter(player: &Player, chapter: &BuiltinLesson) {
                 println!("block {block}: {gesture:?}");
                 player.make(&gesture).await;
                 come_to_rest(player).await;
+
+                // A drag moves the slots that the page has marked, which can be too few.
+                if matches!(gesture, Gesture::Slots(_)) && open_block(player).await == block {
+                    player.make(&gesture).await;
+                    come_to_rest(player).await;
+                }
             }
         } else if player.has(OPEN_QUESTION).await {
             answer(player).await;
@@ -51,6 +56,11 @@ pub async fn play_chapter(player: &Player, chapter: &BuiltinLesson) {
         }
     }
     panic!("{} has no end", chapter.id);
+}
+
+async fn open_block(player: &Player) -> usize {
+    let block = player.page.evaluate("return +document.querySelector('main').dataset.open;").await;
+    block.as_u64().unwrap() as usize
 }
 
 /// Returns the gestures that solve each task, by its block.

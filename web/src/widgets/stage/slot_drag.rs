@@ -31,6 +31,8 @@ pub const DRAG_MIN: f64 = 8.0;
 pub const HANDLE_HEIGHT: f64 = 36.0;
 /// The width of the grip at the end of the selection. In pixels.
 const GRIP_WIDTH: f64 = 28.0;
+/// The distance of a label from the bar or the pointer below it. In pixels.
+const LABEL_RISE: f64 = 22.0;
 /// The slots that one arrow key adds or removes.
 pub const KEY_STEP: u16 = 256;
 
@@ -56,6 +58,12 @@ struct Drag {
 
 impl Drag {
     fn begin(props: &Props, at: Point) -> Option<Drag> {
+        // The label can be wider than its slots, so the slot below the pointer does not count.
+        if raised_label(props).is_some_and(|label| label.contains(at)) {
+            let last = props.selected?;
+            return Some(Drag { start: at, at, last, is_resizing: false, can_drop: true });
+        }
+
         let pressed = snapped(&props.shown, &props.layout, at.x)?;
         let is_on_grip =
             |last: &Slot| (at.x - end_x(&props.layout, *last)).abs() < GRIP_WIDTH / 2.0;
@@ -160,6 +168,7 @@ pub fn SlotDrag(props: &Props) -> Html {
             <g id="slot-handle" {onpointerdown} {onpointermove} {onpointerup}
                 onpointerleave={forget.clone()} onpointercancel={forget}>
                 { rect("handle", handle, 0.0) }
+                { for raised_label(props).map(|label| rect("handle", label, 0.0)) }
                 { for last.filter(|_| selected.is_some()).map(|last| grip(props, last)) }
             </g>
             if selected.is_none() && drag.is_none() {
@@ -187,45 +196,76 @@ fn feedback(props: &Props, last: Slot, pointer: Option<Point>, is_dragged: bool)
                 source = Arg::Node(source)
             )
         }
-        (None, None) if layout.is_narrow() => tn!(count, "{count} slot", "{count} slots"),
-        (None, None) => tn!(count, "Drag this slot", "Drag these {count} slots"),
+        (None, None) => resting_text(count, layout),
     };
     let text = match pointer {
         Some(_) => format!("{text} \u{b7} {}%", percent_of_slots(count)),
         None => text,
     };
-    let area = |range: &SlotRange| {
-        let left = layout.slot_x(range.first.number().into());
-        Rect { left, right: end_x(layout, range.last), ..layout.bar }
-    };
-    let width = chip_width(&text, layout);
-    let centre = match (pointer, area(ranges.last()?)) {
-        (Some(at), _) => Point::new(at.x, if is_dragged { at.y } else { layout.bar.top } - 22.0),
-        (None, area) if area.width() >= width + DRAG_MIN => area.centre(),
-        (None, area) => Point::new(area.centre().x, area.top - 22.0),
+    let centre = match pointer {
+        Some(at) => Point::new(at.x, if is_dragged { at.y } else { layout.bar.top } - LABEL_RISE),
+        None => resting_centre(&text, ranges.last()?, layout),
     };
     Some(html! {
         <g aria-hidden="true">
-            { for ranges.iter().map(|range| rect("selected", area(range), 4.0)) }
+            { for ranges.iter().map(|range| rect("selected", area_of(range, layout), 4.0)) }
             { for target.and_then(|port| layout.area(port)).map(|area| rect("target", area, 10.0)) }
             { chip(&text, centre, layout) }
         </g>
     })
 }
 
+/// The part of the bar that these slots take.
+fn area_of(range: &SlotRange, layout: &Layout) -> Rect {
+    let left = layout.slot_x(range.first.number().into());
+    Rect { left, right: end_x(layout, range.last), ..layout.bar }
+}
+
+/// The label of a selection while the pointer does not move it.
+fn resting_text(count: u32, layout: &Layout) -> String {
+    match layout.is_narrow() {
+        true => tn!(count, "{count} slot", "{count} slots"),
+        false => tn!(count, "Drag this slot", "Drag these {count} slots"),
+    }
+}
+
+/// A label rests on its slots, or above them if it is too wide.
+fn resting_centre(text: &str, range: &SlotRange, layout: &Layout) -> Point {
+    let area = area_of(range, layout);
+    match area.width() >= chip_width(text, layout) + DRAG_MIN {
+        true => area.centre(),
+        false => Point::new(area.centre().x, area.top - LABEL_RISE),
+    }
+}
+
+/// The area of a level's label if it rests above the bar. It asks for a drag, so it starts one.
+fn raised_label(props: &Props) -> Option<Rect> {
+    let Props { shown, layout, selected, .. } = props;
+    let Selection { ranges, .. } = Selection::up_to(shown, (*selected)?)?;
+    let text = resting_text(slot_count(&ranges), layout);
+    let centre = resting_centre(&text, ranges.last()?, layout);
+
+    (centre.y < layout.bar.top).then(|| chip_area(&text, centre, layout))
+}
+
 fn chip_width(text: &str, layout: &Layout) -> f64 {
     BrowserFonts.width(Font::Bold, text, layout.metrics.font) + 16.0
 }
 
-/// Draws a label around `centre`, or as near to it as the stage allows.
-pub fn chip(text: &str, centre: Point, layout: &Layout) -> Html {
-    let (font, width) = (layout.metrics.font, chip_width(text, layout));
+/// The area of a label around `centre`, or as near to it as the stage allows.
+fn chip_area(text: &str, centre: Point, layout: &Layout) -> Rect {
+    let width = chip_width(text, layout);
     let x = centre.x.max(width / 2.0).min(layout.size.width - width / 2.0);
-    let centre = Point { x, ..centre };
+    Rect::around(Point { x, ..centre }, width, layout.metrics.font + 10.0)
+}
+
+/// Draws a label at its [`chip_area`].
+pub fn chip(text: &str, centre: Point, layout: &Layout) -> Html {
+    let area = chip_area(text, centre, layout);
     html! {
         <>
-            { rect("chip", Rect::around(centre, width, font + 10.0), 6.0) }
-            { label(text, font, centre) }
+            { rect("chip", area, 6.0) }
+            { label(text, layout.metrics.font, area.centre()) }
         </>
     }
 }
