@@ -49,6 +49,8 @@ fn report_progress(forming: Forming) {
         return;
     }
     let progress = match forming {
+        // A single node has nobody to wait for.
+        Forming::Joining { nodes: 1, .. } | Forming::Settling { nodes: 1 } => return,
         Forming::Joining { known, nodes } => message!(
             "{nodes} nodes are forming a cluster: each knows {known} of them so far",
             nodes = u32::from(nodes),
