@@ -14,7 +14,7 @@ use yew::prelude::*;
 
 use super::markup::rect;
 use super::measure::pointer_in;
-use super::slot_drag::{DRAG_MIN, HANDLE_HEIGHT, KEY_STEP, chip, slot_at};
+use super::slot_drag::{DRAG_MIN, HANDLE_HEIGHT, KEY_STEP, LABEL_RISE, chip, slot_at};
 use crate::browser::locale::{t, tn};
 use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
@@ -218,7 +218,7 @@ fn preview(shift: &Shift, grip: Point, layout: &Layout) -> Html {
     html! {
         <g class={hue_class(layout.hue(target))}>
             { rect("gained", Rect { left, right, ..layout.bar }, 0.0) }
-            { chip(&text, Point::new(grip.x, layout.bar.top - 22.0), layout) }
+            { chip(&text, Point::new(grip.x, layout.bar.top - LABEL_RISE), layout) }
         </g>
     }
 }

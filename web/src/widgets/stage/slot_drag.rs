@@ -32,7 +32,7 @@ pub const HANDLE_HEIGHT: f64 = 36.0;
 /// The width of the grip at the end of the selection. In pixels.
 const GRIP_WIDTH: f64 = 28.0;
 /// The distance of a label from the bar or the pointer below it. In pixels.
-const LABEL_RISE: f64 = 22.0;
+pub const LABEL_RISE: f64 = 22.0;
 /// The slots that one arrow key adds or removes.
 pub const KEY_STEP: u16 = 256;
 
@@ -229,12 +229,12 @@ fn resting_text(count: u32, layout: &Layout) -> String {
     }
 }
 
-/// A label rests on its slots, or above them if it is too wide.
+/// A label rests on its slots. If it is too wide, it rests above the line of the pins' labels.
 fn resting_centre(text: &str, range: &SlotRange, layout: &Layout) -> Point {
     let area = area_of(range, layout);
     match area.width() >= chip_width(text, layout) + DRAG_MIN {
         true => area.centre(),
-        false => Point::new(area.centre().x, area.top - LABEL_RISE),
+        false => Point::new(area.centre().x, area.top - LABEL_RISE - layout.metrics.font),
     }
 }
 
