@@ -26,10 +26,13 @@ jobs:
     # Debian 12 has Redis 7.0.15. nftables needs the privileges; the Docker engine of .ci/docker
     # needs them and the host's cgroup namespace.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --cgroupns host --init --shm-size 2g
     steps:
       - uses: actions/checkout@v7
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       - if: matrix.name == 'lint'
         run: rustup component add clippy rustfmt
       # .ci/setup installs actionlint and cargo-deny with it.
@@ -57,7 +60,7 @@ jobs:
       matrix:
         include:
           - { os: macos-latest, rust: stable }
-          - { os: ubuntu-latest, rust: "1.92" }
+          - { os: ubuntu-latest, rust: "1.100" }
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     env:

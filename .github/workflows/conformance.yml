@@ -12,7 +12,7 @@ jobs:
     timeout-minutes: 240
     # The same container as in ci.yml.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --cgroupns host --init --shm-size 2g
     steps:
       # `cargo install --git` clones this checkout, so it must not be shallow.
@@ -20,6 +20,9 @@ jobs:
         with:
           fetch-depth: 0
       - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # .ci/servers installs Redis 8.8 with it.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -26,7 +26,7 @@ jobs:
     timeout-minutes: 90
     # The same container as in ci.yml.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --cgroupns host --init --shm-size 2g
     steps:
       # `cargo install --git` clones this checkout, so it must not be shallow.
