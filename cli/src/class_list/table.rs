@@ -41,7 +41,7 @@ const SUMMARIES: [&str; 19] = [
     "summe", "gesamt", "mittelwert", "合计", "合計", "总计", "總計", "小计", "平均", "平均分",
     "总人数", "總人數",
 ];
-const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
+const SEPARATORS: [u8; 4] = *b",;\t|";
 const TITLE_ROWS_MAX: usize = 10;
 /// A longer cell is neither a heading nor the label of a total.
 const LABEL_BYTES_MAX: usize = 200;

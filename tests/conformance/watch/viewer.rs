@@ -59,7 +59,10 @@ pub fn now_ms() -> u64 {
 
 /// Waits for a condition, and returns the start of the first check that has met it.
 pub fn time_of(what: &str, mut condition: impl FnMut() -> bool) -> u64 {
-    eventually(what, || Some(now_ms()).filter(|_| condition()))
+    eventually(what, || {
+        let now = now_ms();
+        condition().then_some(now)
+    })
 }
 
 pub fn watch(target: &str) -> Command {

@@ -124,19 +124,3 @@ fn no_crate_of_the_core_embeds_a_file_of_the_tests() {
         assert!(!script.contains("\"tests/"), "{}", package.name);
     }
 }
-
-#[test]
-fn macro_libraries_are_not_stripped() {
-    for (manifest, profile) in [
-        ("Cargo.toml", "dev"),
-        ("Cargo.toml", "release"),
-        ("tests/fuzz/Cargo.toml", "release"),
-        ("web/tools/Cargo.toml", "release"),
-    ] {
-        let text = fs::read_to_string(root().join(manifest)).unwrap();
-        let heading = format!("[profile.{profile}.build-override]");
-        let table = text.lines().skip_while(|line| *line != heading);
-        let mut table = table.take_while(|line| !line.is_empty());
-        assert!(table.any(|line| line == "strip = false"), "{heading} in {manifest}");
-    }
-}

@@ -50,7 +50,7 @@ impl TestLab {
         shape::assert_no_message(&text);
         let from_json: Vec<Response> = serde_json::from_str(&text).unwrap();
         assert_eq!(serde_json::to_string(&from_json).unwrap(), text);
-        let bytes = postcard::to_allocvec(&responses).unwrap();
+        let bytes = postcard::to_vec(&responses).unwrap();
         let mut received: Vec<Response> = postcard::from_bytes(&bytes).unwrap();
         assert_eq!(received, responses);
         let response = received.pop().expect("every request is answered");

@@ -58,7 +58,7 @@ async fn open_request(moment: &Moment) -> Option<RequestKind> {
 pub fn page_of(key: &str, course: &[Entry]) -> Option<String> {
     let entry = course.iter().find(|entry| entry.key == key);
     let page = match entry.and_then(|entry| entry.route.file()) {
-        Some(name) => Some(PageId::new(Collection::Course, name)).filter(|_| !is_in_class()),
+        Some(name) => (!is_in_class()).then_some(PageId::new(Collection::Course, name)),
         None => BuiltinLesson::find(key)
             .filter(|builtin| builtin.is_lesson() && has_built_in_pages())
             .map(|builtin| PageId::new(Collection::Lessons, builtin.id)),

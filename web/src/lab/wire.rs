@@ -4,6 +4,8 @@
 //! WebSocket, each response is its own frame. The encoding is `postcard`, without field names: both
 //! ends come from the same build, and the code to decode names would be a tenth of the wasm module.
 
+use std::convert::Infallible;
+
 use hashslot_message::Message;
 use js_sys::Uint8Array;
 use serde::de::DeserializeOwned;
@@ -26,9 +28,12 @@ pub enum FromWorker {
     Crashed(String),
 }
 
+/// Why bytes are not a message of the expected type.
+pub type DecodeError = postcard::DeserializerError<postcard::UnexpectedEnd, Infallible>;
+
 /// Encodes a value as a `Uint8Array`.
 pub fn encode<T: Serialize>(value: &T) -> JsValue {
-    let bytes = postcard::to_allocvec(value).expect("what we send is plain data");
+    let bytes = postcard::to_vec(value).expect("what we send is plain data");
     Uint8Array::from(&bytes[..]).into()
 }
 
@@ -39,7 +44,7 @@ pub fn decode<T: DeserializeOwned>(data: &JsValue) -> T {
 }
 
 /// Decodes a message from another program, such as the server, returning any decoding error.
-pub fn try_decode<T: DeserializeOwned>(data: &JsValue) -> postcard::Result<T> {
+pub fn try_decode<T: DeserializeOwned>(data: &JsValue) -> Result<T, DecodeError> {
     postcard::from_bytes(&Uint8Array::new(data).to_vec())
 }
 
@@ -55,7 +60,7 @@ mod tests {
         let request = r#"{"id":7,"ask":{"open":{"lesson":"redirects"}}}"#;
         let request: Request = serde_json::from_str(request).unwrap();
         let message = FromWorker::Answers(Lab::default().handle(request));
-        let bytes = postcard::to_allocvec(&message).unwrap();
+        let bytes = postcard::to_vec(&message).unwrap();
         let FromWorker::Answers(answers) = postcard::from_bytes(&bytes).unwrap() else {
             panic!("answers stay answers");
         };

@@ -34,5 +34,5 @@ pub fn run_task(task: &[u8]) -> Vec<u8> {
 }
 
 fn encode(result: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(result).expect("a result is plain data")
+    postcard::to_vec(result).expect("a result is plain data")
 }

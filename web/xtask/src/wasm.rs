@@ -170,9 +170,6 @@ fn for_wasm(command: &mut Command, profile: Profile) -> &mut Command {
     let mut flags = vec![
         format!("--remap-path-prefix={}=", registry.display()),
         "-Clink-arg=--keep-section=target_features".to_owned(),
-        // The default since Rust 1.97. The functions are sorted by their names, so an older
-        // compiler must give the same ones.
-        "-Csymbol-mangling-version=v0".to_owned(),
     ];
     // A module holds hundreds of paths, and the name of the crate is enough.
     for group in ["simulator", "teaching", "tools"] {

@@ -78,7 +78,7 @@ pub trait NodeQuery: Sized {
     fn settings(&mut self, node: Port, pattern: &str) -> Result<Settings, LiveError> {
         let text = |word: &Bytes| String::from_utf8_lossy(word).into_owned();
         let words = self.list(node, 0, &["CONFIG", "GET", pattern])?;
-        let pairs = words.chunks_exact(2).map(|pair| (text(&pair[0]), text(&pair[1])));
+        let pairs = words.as_chunks().0.iter().map(|[name, value]| (text(name), text(value)));
         Ok(pairs.filter(|(name, _)| !is_credential(name)).collect())
     }
 

@@ -129,8 +129,8 @@ fn command(args: &[Bytes], node: Option<Port>, scope: &Scope) -> Result<(), Stri
             let own = u32::from(address(host, port, scope)?.number()) + BUS_OFFSET;
             allow(bus_port == own.to_string(), 5)
         }
-        ["config", "set", ..] => args[2..].chunks_exact(2).try_for_each(|pair| {
-            setting(&String::from_utf8_lossy(&pair[0]), &pair[1], node, scope)
+        ["config", "set", ..] => args[2..].as_chunks().0.iter().try_for_each(|[name, value]| {
+            setting(&String::from_utf8_lossy(name), value, node, scope)
         }),
         ["debug", what, ..] => allow(DEBUG.contains(&what), 2),
         ["sentinel", "set", _, ref pairs @ ..] => {

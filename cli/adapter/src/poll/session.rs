@@ -119,8 +119,8 @@ fn read_replies(dialer: &Dialer, all: Vec<Reply>) -> Replies {
     };
     let settings = |reply: &Reply| {
         let Reply::Array(words) = reply else { return Err(error_text(dialer, reply)) };
-        let pairs = words.chunks_exact(2);
-        let pairs = pairs.filter_map(|pair| text(&pair[0]).ok().zip(text(&pair[1]).ok()));
+        let pairs = words.as_chunks().0.iter();
+        let pairs = pairs.filter_map(|[name, value]| text(name).ok().zip(text(value).ok()));
         Ok(pairs.filter(|(name, _)| !is_credential(name)).collect())
     };
     let [info, table, cluster_info] = [0, 1, 2].map(|index| all.get(index).map(text));

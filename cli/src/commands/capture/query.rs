@@ -43,8 +43,8 @@ pub fn read(source: &mut impl Source) -> Result<(Paste, Origin), String> {
     let config = source.list(&["CONFIG", "GET", "cluster-*"]);
     let lines = [&cluster, &replication, &server].into_iter().flatten().flat_map(|it| it.lines());
     let fields = lines.filter_map(|line| line.trim_end().split_once(':')).map(field).collect();
-    let pairs = [&tls, &config].into_iter().flatten().flat_map(|words| words.chunks_exact(2));
-    let directives = pairs.map(|pair| field((&pair[0], &pair[1]))).collect();
+    let pairs = [&tls, &config].into_iter().flatten().flat_map(|words| words.as_chunks().0);
+    let directives = pairs.map(|[name, value]| field((name, value))).collect();
     let paste = Paste {
         tables: vec![table],
         infos: vec![Info { table: Some(0), fields, ..Info::default() }],

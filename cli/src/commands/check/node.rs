@@ -49,7 +49,7 @@ pub struct User {
 impl Node {
     pub fn query(line: &mut NodeConnection) -> Result<Node, LiveError> {
         let settings = query_strings(line, &["CONFIG", "GET", "*"])?.map(|texts| {
-            texts.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone())).collect()
+            texts.as_chunks().0.iter().map(|[name, value]| (name.clone(), value.clone())).collect()
         });
         let mut users: Known<Vec<User>> = query_strings(line, &["ACL", "LIST"])?
             .map(|rules| rules.iter().filter_map(|rules| User::read(rules)).collect());

@@ -9,7 +9,7 @@ use hashslot_lab::path::{self, PATH, Question};
 use hashslot_lab::reading::{PATH_ANCHOR, PRACTICE_ANCHOR};
 use hashslot_message::{Message, message, plural};
 use hashslot_pages::{Article, Page, Site};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use serde_json::json;
 
 use super::pictures::{PICTURES, Poster};
@@ -22,7 +22,7 @@ const TRACK_ANCHORS: [&str; TRACKS.len()] = ["running", "programming"];
 const STARS: usize = 3;
 
 impl Writer<'_> {
-    pub(super) fn built_in_course(&self, site: Option<&Site>) -> Markup {
+    pub(super) fn built_in_course(&self, site: Option<&Site>) -> Html {
         html! {
             div.view-front { (self.front(site)) }
             div.view-path { (self.path()) }
@@ -30,21 +30,21 @@ impl Writer<'_> {
         }
     }
 
-    fn front(&self, site: Option<&Site>) -> Markup {
+    fn front(&self, site: Option<&Site>) -> Html {
         let words = t!(self, "Start the course");
         let button = |id: Option<&str>| {
             html! { a id=[id] class="course-button to-path" href={ "#" (PATH_ANCHOR) } { (words) } }
         };
         let first = button(Some("to-path"));
         html! {
-            @if let Some(site) = site { (PreEscaped(site.front(&first.0))) }
+            @if let Some(site) = site { (Html::from_already_escaped(site.front(&first.into_string()))) }
             @else { (self.hero(&first)) }
             p.front-end { (button(None)) }
             (self.tools())
         }
     }
 
-    fn path(&self) -> Markup {
+    fn path(&self) -> Html {
         let summary = t!(
             self,
             "Ten questions, about two and a half hours. Each time, you try the obvious answer and \
@@ -65,7 +65,7 @@ impl Writer<'_> {
 
     /// The one button of the path. It carries the titles of the unlisted lessons, so that the
     /// script can lead a returning student back to one.
-    fn start_button(&self) -> Markup {
+    fn start_button(&self) -> Html {
         let unlisted = BuiltinLesson::all().filter(|lesson| path::successor(lesson.id).is_some());
         let unlisted = Vec::from_iter(unlisted.map(|it| (it.id, self.text(&it.describe().title))));
         html! {
@@ -76,7 +76,7 @@ impl Writer<'_> {
     }
 
     /// The card of the question with this number, from 1.
-    fn question(&self, number: usize, question: &Question) -> Markup {
+    fn question(&self, number: usize, question: &Question) -> Html {
         let chapter = BuiltinLesson::find(question.chapter).expect("a test finds every chapter");
         let info = chapter.describe();
         html! {
@@ -93,7 +93,7 @@ impl Writer<'_> {
     }
 
     /// The section that lists the levels.
-    fn practice(&self) -> Markup {
+    fn practice(&self) -> Html {
         html! {
             section.practice id=(PRACTICE_ANCHOR) {
                 div.path-status {
@@ -109,7 +109,7 @@ impl Writer<'_> {
         }
     }
 
-    fn level(&self, level: &BuiltinLesson) -> Markup {
+    fn level(&self, level: &BuiltinLesson) -> Html {
         let info = level.describe();
         html! {
             li data-key=(level.id) data-level=(level.number()) data-digit=[digit(level)] {
@@ -119,7 +119,7 @@ impl Writer<'_> {
     }
 
     /// The contents of a unit's card: its picture, its title and its question above `rest`.
-    fn poster(&self, id: &str, link: &Markup, rest: &Markup) -> Markup {
+    fn poster(&self, id: &str, link: &Html, rest: &Html) -> Html {
         let poster = Poster::of(id).expect("a test renders every card");
         html! {
             (poster.picture())
@@ -131,12 +131,12 @@ impl Writer<'_> {
         }
     }
 
-    fn title_link(&self, unit: &BuiltinLesson) -> Markup {
+    fn title_link(&self, unit: &BuiltinLesson) -> Html {
         html! { a href=(address(unit.id)) { (self.text(&unit.describe().title)) } }
     }
 
     /// The last line of a card without stars. The title's link covers the word that invites.
-    fn invitation(&self, minutes: u32, other_link: &Markup) -> Markup {
+    fn invitation(&self, minutes: u32, other_link: &Html) -> Html {
         html! {
             p.unit-play {
                 b aria-hidden="true" { (t!(self, "Play \u{2192}")) } " "
@@ -146,7 +146,7 @@ impl Writer<'_> {
     }
 
     /// Three empty stars and the duration. The script fills in the stars and the progress.
-    fn result(&self, minutes: u32) -> Markup {
+    fn result(&self, minutes: u32) -> Html {
         let label = t!(self, "{stars} of {total} stars", stars = 0, total = STARS);
         html! {
             p.path-result {
@@ -158,12 +158,12 @@ impl Writer<'_> {
     }
 
     /// The sum of the stars of `count` units, which the script updates.
-    fn star_sum(&self, id: &str, count: usize) -> Markup {
+    fn star_sum(&self, id: &str, count: usize) -> Html {
         let total = STARS * count;
         html! { p.star-sum id=(id) { (t!(self, "{stars} of {total} stars", stars = 0, total)) } }
     }
 
-    fn workshop(&self) -> Markup {
+    fn workshop(&self) -> Html {
         let workshop = &BUILTIN_WORKSHOPS[0];
         html! {
             p.path-workshop #workshop data-key=(workshop.id) {
@@ -180,7 +180,7 @@ impl Writer<'_> {
     }
 
     /// The cards that lead from the path to all else, each with the picture of one of its units.
-    fn ways_on(&self) -> Markup {
+    fn ways_on(&self) -> Html {
         let card = |anchor: &str, title: String, example: &str, size: String| {
             html! {
                 li {
@@ -213,7 +213,7 @@ impl Writer<'_> {
         }
     }
 
-    fn further(&self) -> Markup {
+    fn further(&self) -> Html {
         let course = html! { a href={ "#" (PATH_ANCHOR) } { (self.plain(CHAPTERS[0].title)) } };
         let summary = message!("Choose what you need. All of it builds on {course}.", course = "");
         let summary = self.around(&summary, &course);
@@ -239,7 +239,7 @@ impl Writer<'_> {
         }
     }
 
-    fn lesson(&self, entry: &Entry) -> Markup {
+    fn lesson(&self, entry: &Entry) -> Html {
         let rest = html! {
             (self.needs(entry)) (self.invitation(entry.minutes, &self.reading_link(entry)))
         };
@@ -251,7 +251,7 @@ impl Writer<'_> {
     }
 
     /// The section that leads to the answers, with three of them.
-    fn answers(&self) -> Markup {
+    fn answers(&self) -> Html {
         let examples = ["why-16384-slots", "moved-or-ask", "lost-writes"];
         let is_example = |article: &&Article| examples.contains(&article.id.name.as_str());
         let item = |english: String, text: String| {
@@ -272,7 +272,7 @@ impl Writer<'_> {
     }
 
     /// The section that lists the built-in incidents.
-    fn incidents(&self) -> Markup {
+    fn incidents(&self) -> Html {
         html! {
             section #incidents {
                 h2.course-heading { (t!(self, "Incidents")) }
@@ -285,8 +285,8 @@ impl Writer<'_> {
         }
     }
 
-    fn incident(&self, incident: &BuiltinLesson) -> Markup {
-        let rest = self.invitation(incident.describe().minutes, &Markup::default());
+    fn incident(&self, incident: &BuiltinLesson) -> Html {
+        let rest = self.invitation(incident.describe().minutes, &Html::default());
         html! {
             li data-key=(incident.id) {
                 (self.poster(incident.id, &self.title_link(incident), &rest))

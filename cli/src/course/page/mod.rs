@@ -10,7 +10,7 @@ use hashslot_manifest::Manifest;
 use hashslot_message::{Locale, Message, Piece, message};
 use hashslot_pages::{Navigation, Options, Page, Site, translation_note};
 use hashslot_translation::Translation;
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 use serde_json::json;
 
 use super::{Course, Entry};
@@ -81,13 +81,13 @@ impl Writer<'_> {
                     meta name="color-scheme" content="light dark";
                     meta name="description" content=(self.summary());
                     title { (self.title()) }
-                    (PreEscaped(metadata))
+                    (Html::from_already_escaped(metadata.to_owned()))
                     (assets(manifest, is_built_in))
                 }
                 body.course-page data-course=(if is_built_in { "built-in" } else { "folder" }) {
-                    (PreEscaped(navigation.render()))
+                    (Html::from_already_escaped(navigation.render()))
                     main {
-                        (PreEscaped(translation_note(translation)))
+                        (Html::from_already_escaped(translation_note(translation)))
                         p.course-offline {
                             (t!(self, "The server does not answer. This is the copy that your \
                                        browser kept."))
@@ -121,7 +121,7 @@ impl Writer<'_> {
         self.translation.plain(english)
     }
 
-    fn hero(&self, button: &Markup) -> Markup {
+    fn hero(&self, button: &Html) -> Html {
         html! {
             div.course-hero { div {
                 h1 { (self.title()) } p.course-summary { (self.summary()) } (button) p #progress {}
@@ -129,7 +129,7 @@ impl Writer<'_> {
         }
     }
 
-    fn own_course(&self, site: Option<&Site>) -> Markup {
+    fn own_course(&self, site: Option<&Site>) -> Html {
         let entries = &self.course.entries;
         let answers = self.translation.language().path(&Page::Answers.path());
         let first = entries.first().map_or(answers, href);
@@ -140,7 +140,7 @@ impl Writer<'_> {
 
         html! {
             (self.hero(&html! { a #start href=(first) { (t!(self, "Start")) } }))
-            (PreEscaped(introduction))
+            (Html::from_already_escaped(introduction))
             @if !entries.is_empty() {
                 h2.course-heading #lessons { (t!(self, "All lessons")) }
                 (self.list(0..entries.len()))
@@ -148,12 +148,12 @@ impl Writer<'_> {
         }
     }
 
-    fn list(&self, positions: impl IntoIterator<Item = usize>) -> Markup {
+    fn list(&self, positions: impl IntoIterator<Item = usize>) -> Html {
         let entries = &self.course.entries;
         html! { ol.course-lessons { @for at in positions { (self.item(&entries[at])) } } }
     }
 
-    fn item(&self, entry: &Entry) -> Markup {
+    fn item(&self, entry: &Entry) -> Html {
         html! {
             li data-key=(entry.key) data-titles=(json!(entry.variant_titles)) {
                 @if let Some(number) = entry.number { span.course-number { (number) } }
@@ -165,7 +165,7 @@ impl Writer<'_> {
     }
 
     /// The line with the prerequisites of a lesson, if it has any.
-    fn needs(&self, entry: &Entry) -> Markup {
+    fn needs(&self, entry: &Entry) -> Html {
         let needs = entry.needs.iter().map(|&at| self.link(&self.course.entries[at]));
         let needs = joined(needs, self.translation.list_separator());
         html! {
@@ -178,8 +178,8 @@ impl Writer<'_> {
     }
 
     /// The link to the reading page of a lesson, if it has one.
-    fn reading_link(&self, entry: &Entry) -> Markup {
-        let Some(page) = &entry.page else { return Markup::default() };
+    fn reading_link(&self, entry: &Entry) -> Html {
+        let Some(page) = &entry.page else { return Html::default() };
         let label = t!(self, "Read: {title}", title = self.text(&entry.title));
         let path = match page.is_translated() {
             true => self.translation.language().path(&page.path()),
@@ -196,7 +196,7 @@ impl Writer<'_> {
     }
 
     /// Renders a message with `argument` in place of its only one.
-    fn around(&self, message: &Message, argument: &Markup) -> Markup {
+    fn around(&self, message: &Message, argument: &Html) -> Html {
         html! {
             @for piece in message.pieces(self.translation) {
                 @if let Piece::Text(text) = piece { (text) } @else { (argument) }
@@ -205,7 +205,7 @@ impl Writer<'_> {
     }
 
     /// The end of the page: the links for people who need no course, and for teachers.
-    fn tools(&self) -> Markup {
+    fn tools(&self) -> Html {
         let plans = self.translation.language().path(&Page::Teachers.path());
         let links = html! {
             @if self.course.is_built_in { a href=(plans) { (t!(self, "Plans and notes")) } (DOT) }
@@ -230,12 +230,12 @@ impl Writer<'_> {
         }
     }
 
-    fn link(&self, entry: &Entry) -> Markup {
+    fn link(&self, entry: &Entry) -> Html {
         html! { a href=(href(entry)) hreflang=[self.hreflang(entry)] { (self.text(&entry.title)) } }
     }
 
     /// The duration, and an empty element in which the script writes the progress.
-    fn status(&self, minutes: u32) -> Markup {
+    fn status(&self, minutes: u32) -> Html {
         html! {
             span.course-time {
                 span.course-state {} " " @if minutes > 0 { (t!(self, "{minutes} min", minutes)) }
@@ -245,7 +245,7 @@ impl Writer<'_> {
 }
 
 /// The elements that load the page's icon, style sheet and scripts, all in one round trip.
-fn assets(manifest: &Manifest, has_figures: bool) -> Markup {
+fn assets(manifest: &Manifest, has_figures: bool) -> Html {
     const SCRIPTS: [&str; 7] = [
         "language.js",
         "manifest.js",
@@ -273,7 +273,7 @@ fn href(entry: &Entry) -> String {
     format!("index.html#{}", entry.address)
 }
 
-fn joined(parts: impl Iterator<Item = Markup>, separator: &str) -> Markup {
+fn joined(parts: impl Iterator<Item = Html>, separator: &str) -> Html {
     html! { @for (index, part) in parts.enumerate() { @if index > 0 { (separator) } (part) } }
 }
 

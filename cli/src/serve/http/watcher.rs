@@ -164,9 +164,7 @@ impl WireMessage {
         const PLAIN: &str = "a response is plain data";
         match self {
             WireMessage::Json(_) => WireMessage::Json(serde_json::to_string(answer).expect(PLAIN)),
-            WireMessage::Bytes(_) => {
-                WireMessage::Bytes(postcard::to_allocvec(answer).expect(PLAIN))
-            }
+            WireMessage::Bytes(_) => WireMessage::Bytes(postcard::to_vec(answer).expect(PLAIN)),
         }
     }
 }

@@ -72,7 +72,7 @@ async fn answer(
         }
         POSTCARD => {
             let request = postcard::from_bytes(&body).map_err(|_| unknown())?;
-            let bytes = postcard::to_allocvec(&source.respond(request).await?);
+            let bytes = postcard::to_vec(&source.respond(request).await?);
             Ok(bytes.expect("every response can be encoded").into_response())
         }
         _ => Err(ApiError::new(

@@ -31,8 +31,8 @@ impl NodeId {
             _ => None,
         };
         let mut id = [0; 20];
-        for (byte, pair) in id.iter_mut().zip(digits.chunks_exact(2)) {
-            *byte = value(pair[0])? << 4 | value(pair[1])?;
+        for (byte, &[high, low]) in id.iter_mut().zip(digits.as_chunks().0) {
+            *byte = value(high)? << 4 | value(low)?;
         }
         Some(NodeId(id))
     }
@@ -55,9 +55,9 @@ impl NodeId {
 impl fmt::Display for NodeId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut digits = [0; 40];
-        for (pair, byte) in digits.chunks_exact_mut(2).zip(self.0) {
-            pair[0] = b"0123456789abcdef"[usize::from(byte >> 4)];
-            pair[1] = b"0123456789abcdef"[usize::from(byte & 15)];
+        for ([high, low], byte) in digits.as_chunks_mut().0.iter_mut().zip(self.0) {
+            *high = b"0123456789abcdef"[usize::from(byte >> 4)];
+            *low = b"0123456789abcdef"[usize::from(byte & 15)];
         }
         f.write_str(std::str::from_utf8(&digits).expect("hex digits are ASCII"))
     }

@@ -12,7 +12,7 @@ pub(super) fn sha1(text: &[u8]) -> [u8; DIGEST_BYTES] {
 
 /// Returns the SHA-1 of `text` in lowercase hex.
 pub fn sha1_hex(text: &[u8]) -> String {
-    format!("{:x}", Sha1::digest(text))
+    hex::encode(sha1(text))
 }
 
 #[cfg(test)]
@@ -21,14 +21,9 @@ mod tests {
 
     #[test]
     fn it_gives_the_digests_of_the_standard() {
-        let hex = |text: &[u8]| -> String {
-            let half =
-                |bits: u8| char::from_digit(bits.into(), 16).expect("four bits are one digit");
-            sha1(text).iter().flat_map(|byte| [half(byte >> 4), half(byte & 15)]).collect()
-        };
-        assert_eq!(hex(b""), "da39a3ee5e6b4b0d3255bfef95601890afd80709");
-        assert_eq!(hex(b"abc"), "a9993e364706816aba3e25717850c26c9cd0d89d");
+        assert_eq!(sha1_hex(b""), "da39a3ee5e6b4b0d3255bfef95601890afd80709");
+        assert_eq!(sha1_hex(b"abc"), "a9993e364706816aba3e25717850c26c9cd0d89d");
         let long = b"abcdbcdecdefdefgefghfghighijhijkijkljklmklmnlmnomnopnopq";
-        assert_eq!(hex(long), "84983e441c3bd26ebaae4aa1f95129e5e54670f1");
+        assert_eq!(sha1_hex(long), "84983e441c3bd26ebaae4aa1f95129e5e54670f1");
     }
 }

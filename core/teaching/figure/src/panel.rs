@@ -1,7 +1,7 @@
 //! The markup of a figure's picture and controls, which `web/static/figure.js` brings to life.
 
 use hashslot_message::{Locale, message};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use crate::{Clock, Control, ControlKind, FIELD_MAX, Frame, LiveFigure};
 
@@ -9,7 +9,11 @@ impl LiveFigure {
     /// Renders the panel as HTML, in which every text is escaped. `still` has the wide and the
     /// narrow frame of the initial position; without it, the picture is empty until it is drawn.
     pub fn panel(&self, still: Option<[&Frame; 2]>, locale: &dyn Locale) -> String {
-        let svg = |at: usize| PreEscaped(still.map_or("<svg></svg>", |frames| &frames[at].svg));
+        let svg = |at: usize| {
+            Html::from_already_escaped(
+                still.map_or("<svg></svg>", |frames| &frames[at].svg).to_owned(),
+            )
+        };
         let panel = html! {
             .live-panel {
                 .live-canvas {
@@ -29,7 +33,7 @@ impl LiveFigure {
     }
 }
 
-fn control(figure: &LiveFigure, control: &Control) -> Markup {
+fn control(figure: &LiveFigure, control: &Control) -> Html {
     let name = format!("{}.{}", figure.name, control.name);
     let initial = &control.values[control.initial];
     html! {

@@ -7,7 +7,7 @@ use hashslot_lesson::format::Markdown;
 use hashslot_message::{Arg, Locale, message};
 use hashslot_stage::hue_class;
 use hashslot_view::{Actor, RoleOnStage};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A shorter time between two rows is not shown.
 const PAUSE_MIN: SimDuration = SimDuration::from_millis(200);
@@ -20,7 +20,7 @@ const MARGIN: usize = 10;
 /// Renders the notes and subtitles of an author, which a site can translate and link.
 pub trait AuthorText {
     /// The text as inline HTML.
-    fn html(&self, text: &Markdown) -> Markup {
+    fn html(&self, text: &Markdown) -> Html {
         html! { (self.plain(text)) }
     }
 
@@ -45,7 +45,7 @@ pub struct SequenceDrawing<'a> {
 
 impl SequenceDrawing<'_> {
     /// Renders the diagram. For a screen reader, it is one image with this `title`.
-    pub fn picture(&self, title: &str) -> Markup {
+    pub fn picture(&self, title: &str) -> Html {
         let Sequence { columns, rows } = self.sequence;
         html! {
             div class={ "sequence columns-" (columns.len()) } role="img" aria-label=(title) {
@@ -101,7 +101,7 @@ impl SequenceDrawing<'_> {
         words
     }
 
-    fn row(&self, row: &Row, number: usize) -> Markup {
+    fn row(&self, row: &Row, number: usize) -> Html {
         let label = self.label(row);
         let room = WIDTH / self.sequence.columns.len() - MARGIN;
         let is_short = label.lines().all(|line| line.chars().count() <= room);
@@ -127,7 +127,7 @@ impl SequenceDrawing<'_> {
     }
 
     /// Renders `content` over the lifelines, as they are at `row`.
-    fn strip(&self, row: &Row, class: &str, actors: &[&Actor], content: &Markup) -> Markup {
+    fn strip(&self, row: &Row, class: &str, actors: &[&Actor], content: &Html) -> Html {
         let columns = &self.sequence.columns;
         let hue = actors.first().and_then(|actor| columns[self.place(actor)].hue);
         let is_last = actors.len() == 1 && self.place(actors[0]) + 1 == columns.len();

@@ -182,7 +182,7 @@ impl BuiltinLesson {
         BuiltinLesson::all().find(|builtin| {
             let digits = match builtin.is_level() {
                 true => name.strip_prefix("level-"),
-                false => Some(name).filter(|_| builtin.is_lesson()),
+                false => builtin.is_lesson().then_some(name),
             };
             let number = digits.and_then(|digits| digits.parse::<u16>().ok());
             builtin.id == name || builtin.has_file(name) || number == Some(builtin.number())

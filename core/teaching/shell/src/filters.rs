@@ -236,7 +236,7 @@ fn cut(options: &Options) -> Option<Kind> {
         let (first, last) = range.split_once('-').unwrap_or((range, range));
         let from = if first.is_empty() && !last.is_empty() { 1 } else { first.parse().ok()? };
         let to = if last.is_empty() { usize::MAX } else { last.parse().ok()? };
-        ranges.push(Some((from, to)).filter(|_| (1..=to).contains(&from))?);
+        ranges.push((1..=to).contains(&from).then_some((from, to))?);
     }
     (ranges.len() <= ITEMS_MAX && delimiter != '\n').then_some(Kind::Cut { delimiter, ranges })
 }

@@ -170,8 +170,8 @@ pub(super) fn lost_writes(
 fn written_strings(write: &SentWrite) -> Vec<(Bytes, Bytes)> {
     let ReplyState::Received { reply, .. } = &write.reply_state else { return Vec::new() };
     if is_named(write, "mset") || is_named(write, "msetnx") {
-        let pairs = write.args[1..].chunks_exact(2);
-        return pairs.map(|pair| (pair[0].clone(), pair[1].clone())).collect();
+        let pairs = write.args[1..].as_chunks().0.iter();
+        return pairs.map(|[key, value]| (key.clone(), value.clone())).collect();
     }
     let stored = expected_value(write, reply).flatten();
     Vec::from_iter(stored.map(|bytes| (write.key.clone(), bytes)))

@@ -264,7 +264,7 @@ fn the_diagnosis_of_a_past_moment_has_the_names_and_settings_but_no_secret() {
 
     let view = View { now_ms: 0, frame: Some(frame), replay: None };
     for response in [Response::View(view.into()), Response::Diagnosis(diagnosis.into())] {
-        let bytes = postcard::to_allocvec(&response).unwrap();
+        let bytes = postcard::to_vec(&response).unwrap();
         assert_eq!(postcard::from_bytes::<Response>(&bytes).unwrap(), response);
     }
 }

@@ -169,7 +169,7 @@ pub fn StagePanel(props: &Props) -> Html {
             chosen.set(Some(port));
             match offers.as_ref().map_or(Click::Menu, |offers| offers.effect_of(hit)) {
                 Click::Play(what) => client.play_move(what),
-                Click::Select => select.set(Some(port).filter(|_| *selected != Some(port))),
+                Click::Select => select.set((*selected != Some(port)).then_some(port)),
                 Click::Menu => open.set(Some(Target::Node(port))),
             }
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use bollard::errors::Error;
 use bollard::models::CreateImageInfo;
-use bollard::query_parameters::CreateImageOptionsBuilder;
+use bollard::query_parameters::{CreateImageOptionsBuilder, InspectImageOptions};
 use bollard::{Docker, body_full};
 use bytes::Bytes;
 use futures_util::StreamExt;
@@ -23,7 +23,7 @@ const MEGABYTE: i64 = 1_000_000;
 
 /// Whether the daemon has the image locally.
 pub async fn exists(api: &Docker, image: &str) -> Result<bool, LiveError> {
-    match api.inspect_image(image).await {
+    match api.inspect_image(image, None::<InspectImageOptions>).await {
         Ok(_) => Ok(true),
         Err(error) if status(&error) == Some(404) => Ok(false),
         Err(error) => {

@@ -143,7 +143,7 @@ impl ContainerFactory {
 
     pub async fn start(&self, container: &str) -> Result<(), LiveError> {
         let started = self.api.start_container(container, None).await;
-        started.map_err(|error| start_error(&self.image, SERVER, &error))
+        started.map(drop).map_err(|error| start_error(&self.image, SERVER, &error))
     }
 
     /// Refines a startup error: if the holder has exited, taking its network with it, its last log

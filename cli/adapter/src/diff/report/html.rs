@@ -2,7 +2,7 @@
 //!
 //! All text from a lesson or a server is escaped: a key may be named `<script>`.
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::omissions::sentence;
 use super::text::place_of;
@@ -31,7 +31,7 @@ pub fn page(reports: &[Report]) -> String {
                 meta charset="utf-8";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (TITLE) }
-                style { (PreEscaped(STYLE)) }
+                style { (Html::from_already_escaped_const(STYLE)) }
             }
             body {
                 h1 { (TITLE) }
@@ -43,7 +43,7 @@ pub fn page(reports: &[Report]) -> String {
     page.into_string()
 }
 
-fn overview(reports: &[Report]) -> Markup {
+fn overview(reports: &[Report]) -> Html {
     html! {
         table {
             (head(&["Lesson", "Target", "Lines", "Claims", "Outcome"]))
@@ -60,11 +60,11 @@ fn overview(reports: &[Report]) -> Markup {
     }
 }
 
-fn head(columns: &[&str]) -> Markup {
+fn head(columns: &[&str]) -> Html {
     html! { thead { tr { @for column in columns { th { (column) } } } } }
 }
 
-fn section(index: usize, report: &Report) -> Markup {
+fn section(index: usize, report: &Report) -> Html {
     let Report { steps, lesson, against, server, node_timeout_ms, seeds, .. } = report;
     html! {
         section id={ "r" (index) } {
@@ -94,11 +94,11 @@ fn section(index: usize, report: &Report) -> Markup {
     }
 }
 
-fn list(heading: &str, items: Vec<String>) -> Markup {
+fn list(heading: &str, items: Vec<String>) -> Html {
     html! { @if !items.is_empty() { h3 { (heading) } ul { @for item in items { li { (item) } } } } }
 }
 
-fn task(report: &Report, claims: &[&ClaimReport]) -> Markup {
+fn task(report: &Report, claims: &[&ClaimReport]) -> Html {
     let ClaimReport { line, moves, .. } = claims[0];
     html! {
         tbody {
@@ -120,7 +120,7 @@ fn task(report: &Report, claims: &[&ClaimReport]) -> Markup {
     }
 }
 
-fn table(heading: &str, differences: &[Difference]) -> Markup {
+fn table(heading: &str, differences: &[Difference]) -> Html {
     html! {
         @if !differences.is_empty() {
             h3 { (heading) }

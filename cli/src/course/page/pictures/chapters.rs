@@ -1,12 +1,12 @@
 //! The picture of each question of the course.
 
 use hashslot_lab::path::PATH;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::things::*;
 
 /// The picture of each question of the [`PATH`].
-pub const PICTURES: [fn() -> Markup; PATH.len()] = [
+pub const PICTURES: [fn() -> Html; PATH.len()] = [
     slots,
     redirects,
     replication,
@@ -20,7 +20,7 @@ pub const PICTURES: [fn() -> Markup; PATH.len()] = [
 ];
 
 /// One key, and three servers that might have it.
-fn slots() -> Markup {
+fn slots() -> Html {
     picture(html! {
         (way("M100 32C100 52 42 44 42 68M100 32V68M100 32C100 52 158 44 158 68"))
         (master(42, 68, BLUE, 4)) (master(100, 68, PURPLE, 4)) (master(158, 68, TEAL, 4))
@@ -33,7 +33,7 @@ fn slots() -> Markup {
 }
 
 /// A request for a purple key is on its way to the blue server.
-fn redirects() -> Markup {
+fn redirects() -> Html {
     picture(html! {
         (cable("M36 38C36 76 50 82 74 82", GREY))
         (shop(36, 14)) (tile(38, 54, PURPLE)) (tile(53, 77, PURPLE))
@@ -43,7 +43,7 @@ fn redirects() -> Markup {
 }
 
 /// The master has an order that its replica lacks, and the shop waits.
-fn replication() -> Markup {
+fn replication() -> Html {
     picture(html! {
         (cable("M30 38C30 76 36 82 56 82", GREY)) (cable("M100 82H140", BLUE))
         (shop(30, 14)) (master(78, 64, BLUE, 3)) (replica(162, 64, BLUE, 3))
@@ -53,7 +53,7 @@ fn replication() -> Markup {
 }
 
 /// One of five servers has news.
-fn gossip() -> Markup {
+fn gossip() -> Html {
     picture(html! {
         (way("M34 52L90 26 162 34 146 88 74 90 34 52 162 34 74 90 90 26 146 88 34 52"))
         (small(34, 52, AMBER)) (small(90, 26, BLUE)) (small(162, 34, PURPLE))
@@ -63,7 +63,7 @@ fn gossip() -> Markup {
 }
 
 /// A ping that gets no answer.
-fn failure() -> Markup {
+fn failure() -> Html {
     picture(html! {
         (cable("M68 76H96", BLUE)) (way("M102 76H130")) (tile(84, 76, BLUE))
         (master(46, 58, BLUE, 4)) g.q-silent { (master(154, 58, PURPLE, 4)) }
@@ -72,7 +72,7 @@ fn failure() -> Markup {
 }
 
 /// A dead master, two replicas and one crown.
-fn failover() -> Markup {
+fn failover() -> Html {
     picture(html! {
         (way("M78 28C54 28 44 40 44 66M122 28C146 28 156 40 156 66"))
         (replica(100, 10, GREY, 0)) (line("M94 27l12 12m0-12l-12 12", RED))
@@ -83,7 +83,7 @@ fn failover() -> Markup {
 }
 
 /// A wall, and on each side a master that sells the same thing.
-fn split_brain() -> Markup {
+fn split_brain() -> Html {
     picture(html! {
         @for x in [48, 152] {
             (cable(&format!("M{x} 34V68"), PURPLE)) (tile(x, 49, GOLD))
@@ -94,7 +94,7 @@ fn split_brain() -> Markup {
 }
 
 /// A server starts again, beside one that has kept running.
-fn restart() -> Markup {
+fn restart() -> Html {
     picture(html! {
         (way("M96 62H134"))
         (line("M27 40A36 36 0 1 1 20 66M25 29l2 11 11-2", GREEN))
@@ -104,7 +104,7 @@ fn restart() -> Markup {
 }
 
 /// Keys move between two masters while the shop asks for one.
-fn moving_slots() -> Markup {
+fn moving_slots() -> Html {
     picture(html! {
         (way("M82 22C56 22 44 40 44 66M118 22C144 22 156 40 156 66"))
         (cable("M66 85H134", BLUE)) (shop(100, 10))
@@ -115,7 +115,7 @@ fn moving_slots() -> Markup {
 }
 
 /// A balance, with settings of one's own on one side and a master on the other.
-fn own_rules() -> Markup {
+fn own_rules() -> Html {
     picture(html! {
         (line("M20 72H76M124 72H180M48 72V84H152V72", GREY))
         g class=(GREY) { path.q-solid d="M100 84l11 19H89z" {} }

@@ -1,7 +1,7 @@
 //! The posters of the incidents. Each shows only what the caller sees, since the cause is hidden.
 
 use hashslot_message::translatable;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Poster;
 use super::things::*;
@@ -159,6 +159,6 @@ pub const POSTERS: &[Poster] = &[
 ];
 
 /// The cluster, of which nothing is known yet.
-fn hidden_cluster() -> Markup {
+fn hidden_cluster() -> Html {
     html! { @for x in [134, 172] { @for y in [26, 56, 86] { (unknown(x, y)) } } }
 }

@@ -8,7 +8,7 @@ mod lessons;
 mod levels;
 mod things;
 
-use maud::Markup;
+use maud::Html;
 
 pub use chapters::PICTURES;
 
@@ -17,7 +17,7 @@ pub struct Poster {
     id: &'static str,
     /// The question that the unit answers. It is translatable.
     pub question: &'static str,
-    things: fn() -> Markup,
+    things: fn() -> Html,
 }
 
 impl Poster {
@@ -27,7 +27,7 @@ impl Poster {
         all.into_iter().flatten().find(|poster| poster.id == id)
     }
 
-    pub fn picture(&self) -> Markup {
+    pub fn picture(&self) -> Html {
         things::picture((self.things)())
     }
 }

@@ -88,7 +88,7 @@ fn parse_slot_ranges(args: &[Bytes]) -> Vec<SlotBatch> {
         let error = format!("ERR wrong number of arguments for 'cluster|{name}' command");
         return vec![Err(Reply::error(error))];
     }
-    args[2..].chunks_exact(2).map(|pair| parse_range(&pair[0], &pair[1])).collect()
+    args[2..].as_chunks().0.iter().map(|[first, last]| parse_range(first, last)).collect()
 }
 
 fn parse_range(first: &Bytes, last: &Bytes) -> SlotBatch {

@@ -221,13 +221,13 @@ impl<'a> Reader<'a> {
         loop {
             let (event, place) = self.next()?;
             match event {
-                Event::StreamStart | Event::DocumentEnd => {}
-                Event::StreamEnd => return Ok(entries.unwrap_or_default()),
-                Event::DocumentStart(..) if entries.is_some() => {
+                Event::StreamStart { .. } | Event::DocumentEnd { .. } => {}
+                Event::StreamEnd { .. } => return Ok(entries.unwrap_or_default()),
+                Event::DocumentStart { .. } if entries.is_some() => {
                     let help = "write all settings in one";
                     return Err(self.error_at(place, "settings begin for a second time", help));
                 }
-                Event::DocumentStart(..) => {
+                Event::DocumentStart { .. } => {
                     entries = match self.value(1)? {
                         Some(Value::Tree(tree)) => Some(tree.value),
                         Some(Value::Text(text)) => return Err(self.not_a_mapping(text.place)),
@@ -243,15 +243,17 @@ impl<'a> Reader<'a> {
     fn value(&mut self, depth: usize) -> Result<Option<Value>, SettingsError> {
         let (event, place) = self.next()?;
         let (message, help) = match event {
-            Event::Scalar(text, ScalarStyle::Plain, ..) if is_null(&text) => return Ok(None),
-            Event::Scalar(text, ..) => {
+            Event::Scalar { value, style: ScalarStyle::Plain { .. }, .. } if is_null(&value) => {
+                return Ok(None);
+            }
+            Event::Scalar { value: text, .. } => {
                 return Ok(Some(Value::Text(Located { value: text.into_owned(), place })));
             }
-            Event::MappingStart(..) if depth <= DEPTH_MAX => {
+            Event::MappingStart { .. } if depth <= DEPTH_MAX => {
                 let value = self.entries(depth)?;
                 return Ok(Some(Value::Tree(Located { value, place })));
             }
-            Event::MappingStart(..) => {
+            Event::MappingStart { .. } => {
                 ("this is nested too deeply for a setting", "write one value after the colon")
             }
             _ => (
@@ -268,8 +270,8 @@ impl<'a> Reader<'a> {
         loop {
             let (event, place) = self.next()?;
             let key = match event {
-                Event::MappingEnd => return Ok(entries),
-                Event::Scalar(text, ..) => Located { value: text.into_owned(), place },
+                Event::MappingEnd { .. } => return Ok(entries),
+                Event::Scalar { value: text, .. } => Located { value: text.into_owned(), place },
                 _ => {
                     let help = "write the key, a colon and the value, as in minutes: 15";
                     return Err(self.error_at(place, "a key is a word", help));
@@ -284,7 +286,7 @@ impl<'a> Reader<'a> {
         let (event, span) = match self.events.next() {
             Some(Ok(event)) => event,
             Some(Err(error)) => return Err(self.syntax_error(&error)),
-            None => return Ok((Event::StreamEnd, SourcePos::ABOVE)),
+            None => return Ok((Event::stream_end(), SourcePos::ABOVE)),
         };
         let place = SourcePos::of(&span.start);
         if self.left == 0 {
@@ -292,8 +294,7 @@ impl<'a> Reader<'a> {
             return Err(self.error_at(place, "there are too many settings", help));
         }
         self.left -= 1;
-        let is_alias = matches!(event, Event::Alias(_) | Event::UnresolvedAlias(_));
-        if is_alias || event.anchor_id().is_some() {
+        if event.is_alias() || event.anchor_id().is_some() {
             let message = "anchors (`&`) and aliases (`*`) have no meaning here";
             let help = "write the value itself, in quotes if it is a text";
             return Err(self.error_at(place, message, help));

@@ -142,7 +142,7 @@ pub fn plan(guide: &Guide, world: &World, mut call: CliCall, container: Option<&
         let mut joining = None;
         if let Mode::Cluster(Subcommand::AddNode { new, .. }) = &options.mode {
             plan = create::plan_joining(guide, world, new)?;
-            joining = Some(new).filter(|_| !plan.is_empty());
+            joining = (!plan.is_empty()).then_some(new);
         }
         for address in options.addresses().into_iter().filter(|_| !starts_nodes) {
             let target = match container {

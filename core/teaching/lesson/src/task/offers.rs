@@ -149,7 +149,7 @@ impl Board<'_> {
                 Some((_, node)) => self.of_running(gesture, port, node),
                 None => self.of_stopped(gesture, port),
             };
-            let node = Some(port).filter(|_| !is_of_machine);
+            let node = (!is_of_machine).then_some(port);
             plays.extend(
                 objects.into_iter().map(|object| (Some(port), Play { gesture, node, object })),
             );

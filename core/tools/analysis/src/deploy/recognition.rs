@@ -70,9 +70,9 @@ fn topology(script: &str, addresses: &[String]) -> Option<Vec<TopologyNode>> {
     for (_, order) in script.lines().filter_map(|line| line.split_once(" order ")) {
         match Vec::from_iter(order.split(' '))[..] {
             [node, "cluster", "addslotsrange", ref ends @ ..] => {
-                for pair in ends.chunks_exact(2) {
-                    let first = slot(pair[0])?;
-                    let last = slot(pair[1]).filter(|last| first <= *last)?;
+                for &[first, last] in ends.as_chunks().0 {
+                    let first = slot(first)?;
+                    let last = slot(last).filter(|last| first <= *last)?;
                     nodes[index(node)?].slots.push(SlotRange { first, last });
                 }
             }

@@ -32,7 +32,7 @@ pub fn of(case: &Case, draft: &Draft) -> Vec<Quote> {
         let never_linked = layout.snapshot.info(id, "master_link_down_since_seconds");
         [
             seen.filter(|_| draft.severity != Severity::Risk).map(|row| &row.quote),
-            Some(&member.row.quote).filter(|_| member.is_up() || seen.is_none()),
+            (member.is_up() || seen.is_none()).then_some(&member.row.quote),
             member.moved.as_ref().and_then(|moved| moved.quote.as_ref()),
             member.successor.as_ref().map(|row| &row.quote),
             never_linked.filter(|field| field.value == "-1").map(|field| &field.quote),

@@ -69,7 +69,7 @@ fn stale_owner(case: &Case, draft: &Draft) -> Option<Sentence> {
 /// who has watched the cluster knows it.
 fn replaced(case: &Case, draft: &Draft) -> Option<Sentence> {
     let (layout, main) = (&case.layout, *draft.nodes.first()?);
-    let row = Some(layout.row(main)).filter(|_| matches!(draft.problem, Problem::Absent(_)))?;
+    let row = matches!(draft.problem, Problem::Absent(_)).then_some(layout.row(main))?;
     let successor = layout.snapshot.paste.successors.get(&row.id);
     let successor = successor.and_then(|id| layout.select(|other| other.id == *id).pop());
 

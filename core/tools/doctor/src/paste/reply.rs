@@ -182,8 +182,8 @@ fn shards(items: &[Item]) -> Reply {
     for (at, pair) in items.windows(2).enumerate() {
         let (name, value) = (pair[0].text.as_str(), pair[1].text.as_str());
         if name == "slots" {
-            let ends = items[at + 1..].chunks_exact(2);
-            let slots = ends.map_while(|ends| range(&ends[0].text, &ends[1].text)).collect();
+            let ends = items[at + 1..].as_chunks().0.iter();
+            let slots = ends.map_while(|[first, last]| range(&first.text, &last.text)).collect();
             shards.push(Shard { slots, nodes: Vec::new() });
         }
         let Some(nodes) = shards.last_mut().map(|shard| &mut shard.nodes) else { continue };
@@ -206,9 +206,9 @@ fn shards(items: &[Item]) -> Reply {
 
 fn master_role(items: &[Item]) -> Reply {
     let mut fields = pairs([("role", &items[0])]);
-    for (index, replica) in items[2..].chunks_exact(3).enumerate() {
-        let text = format!("ip={},port={},state=online", replica[0].text, replica[1].text);
-        fields.push((format!("slave{index}"), Item { text, line: replica[0].line }));
+    for (index, [ip, port, _offset]) in items[2..].as_chunks().0.iter().enumerate() {
+        let text = format!("ip={},port={},state=online", ip.text, port.text);
+        fields.push((format!("slave{index}"), Item { text, line: ip.line }));
     }
     Reply::Role(fields)
 }

@@ -70,7 +70,7 @@ impl SentinelCopy<'_> {
         let action = self.write(remedy, &mut script);
         let is_down = self.deployment.down.is_some() && remedy != Remedy::SetPassword;
         let retry = message!("The Sentinels try again within twice their failover-timeout.");
-        let retry = Some(retry).filter(|_| is_down && remedy != Remedy::OutvoteAbsent);
+        let retry = (is_down && remedy != Remedy::OutvoteAbsent).then_some(retry);
         let heals = self.is_healed_by(&script.steps);
         let steps = script.steps.iter().cloned().chain([self.settle()]).filter(|_| heals);
         Repair {

@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use hashslot_figure::LiveFigure;
 use hashslot_lesson::format::{Block, Node};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::causes::causes;
 use super::figure::{figure, moment};
@@ -108,7 +108,7 @@ impl Writer<'_> {
 
     /// Renders parts of which at most the last is a figure of the own run. Their steps are played
     /// in one request, since each response copies the output of all earlier steps.
-    fn up_to_figure(&mut self, parts: &[Part]) -> Markup {
+    fn up_to_figure(&mut self, parts: &[Part]) -> Html {
         let last_step = parts.iter().filter_map(|part| match part {
             Part::Steps(_, steps) | Part::Prediction(_, steps) => Some(steps.end),
             _ => None,
@@ -119,7 +119,7 @@ impl Writer<'_> {
         html! { @for part in parts { (self.part(part)) } }
     }
 
-    fn part(&mut self, part: &Part) -> Markup {
+    fn part(&mut self, part: &Part) -> Html {
         let site = self.site;
         let console = |steps: &Range<usize>| transcript(site, &self.run.transcript(steps.clone()));
         match part {
@@ -174,7 +174,7 @@ impl Writer<'_> {
         }
     }
 
-    fn live_figure(&mut self, figure: &LiveFigure) -> Option<Markup> {
+    fn live_figure(&mut self, figure: &LiveFigure) -> Option<Html> {
         let rendered = Rendered::of(self.site, self.article, figure)?;
         let title = self.site.translation().plain(&self.article.lesson.front.title);
         self.live_figures
@@ -182,7 +182,7 @@ impl Writer<'_> {
         Some(rendered.in_page())
     }
 
-    fn figure(&mut self, shown: &Figure) -> Option<Markup> {
+    fn figure(&mut self, shown: &Figure) -> Option<Html> {
         let (site, article, numbered) = (self.site, self.article, (shown, self.figures.len() + 1));
         let (markup, file) = match shown.source.id == article.id {
             true => figure(site, article, numbered, &mut self.run)?,

@@ -3,7 +3,7 @@
 use hashslot_doctor::paste::Input;
 use hashslot_doctor::report::{Certainty, Finding};
 use hashslot_doctor::{Paste, examine};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::ROOT;
 use super::prose::plain;
@@ -34,7 +34,7 @@ pub fn cause_texts(article: &Article) -> Vec<String> {
 }
 
 /// Renders the doctor's finding for each line of `errors`. Lines with equal findings share one.
-pub fn causes(site: &Site, errors: &str) -> Markup {
+pub fn causes(site: &Site, errors: &str) -> Html {
     let mut groups: Vec<(Vec<&str>, Finding)> = Vec::new();
     for (error, finding) in errors.lines().filter_map(|error| Some((error, diagnose(error)?))) {
         match groups
@@ -63,7 +63,7 @@ fn diagnose(error: &str) -> Option<Finding> {
     examine(&paste).findings.into_iter().next()
 }
 
-fn explanation(site: &Site, finding: &Finding) -> Markup {
+fn explanation(site: &Site, finding: &Finding) -> Html {
     let label = |certainty| match certainty {
         Certainty::Certain => t!(site, "The cause"),
         Certainty::Likely => t!(site, "The likely cause"),

@@ -4,7 +4,7 @@ use hashslot_figure::{AuthorText, SequenceDrawing};
 use hashslot_lab::reading::Collection;
 use hashslot_lesson::format::Markdown;
 use hashslot_stage::geometry::Size;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::prose::phrase;
 use super::transcript::transcript;
@@ -26,7 +26,7 @@ pub fn figure(
     article: &Article,
     (figure, number): (&Figure, usize),
     run: &mut Run,
-) -> Option<(Markup, File)> {
+) -> Option<(Html, File)> {
     let evidence = evidence(site, figure, run);
     let (drawing, words) = draw(site, figure, run)?;
     let picture = html! {
@@ -36,7 +36,7 @@ pub fn figure(
         }
     };
     let lab = lab_url(site, figure);
-    let caption = |target: Option<&str>, last: &Markup| {
+    let caption = |target: Option<&str>, last: &Html| {
         html! {
             figcaption {
                 @if let Some(lab) = &lab {
@@ -76,22 +76,22 @@ pub fn figure(
 }
 
 /// Renders the picture of a named moment. The paragraph below it is its caption.
-pub fn moment(site: &Site, moment: &ShownMoment) -> Option<Markup> {
+pub fn moment(site: &Site, moment: &ShownMoment) -> Option<Html> {
     let locale = site.translation();
     let (wide, narrow) = (moment.draw(MOMENT, locale)?, moment.draw(NARROW_MOMENT, locale)?);
     Some(html! {
         figure.moment {
             figcaption { .caption { (moment.side()?.render(locale)) } }
             .canvas {
-                .wide { (PreEscaped(&wide.svg)) }
-                .narrow { (PreEscaped(&narrow.svg)) }
+                .wide { (Html::from_already_escaped(wide.svg.clone())) }
+                .narrow { (Html::from_already_escaped(narrow.svg.clone())) }
             }
         }
     })
 }
 
 /// Returns the picture, and its description in paragraphs.
-fn draw(site: &Site, figure: &Figure, run: &mut Run) -> Option<(Markup, Vec<String>)> {
+fn draw(site: &Site, figure: &Figure, run: &mut Run) -> Option<(Html, Vec<String>)> {
     if let Some(options) = &figure.sequence {
         let sequence = run.sequence(figure.steps.clone(), options).ok()?;
         let drawing =
@@ -103,10 +103,10 @@ fn draw(site: &Site, figure: &Figure, run: &mut Run) -> Option<(Markup, Vec<Stri
         (run.draw(WIDE, site.translation())?, run.draw(NARROW, site.translation())?);
     let picture = html! {
         @if let Some(panel) = &wide.placement {
-            (PreEscaped(panel))
+            (Html::from_already_escaped(panel.clone()))
         } @else {
-            .wide { (PreEscaped(&wide.svg)) }
-            .narrow { (PreEscaped(&narrow.svg)) }
+            .wide { (Html::from_already_escaped(wide.svg.clone())) }
+            .narrow { (Html::from_already_escaped(narrow.svg.clone())) }
         }
     };
     Some((picture, wide.text))
@@ -121,7 +121,7 @@ fn lab_url(site: &Site, figure: &Figure) -> Option<String> {
 }
 
 /// Plays up to the figure, and says whether real servers gave the same replies, or why they cannot.
-fn evidence(site: &Site, figure: &Figure, run: &mut Run) -> Markup {
+fn evidence(site: &Site, figure: &Figure, run: &mut Run) -> Html {
     let done = run.play_to(figure.steps.end);
     let confirmation = Recording::stored(&figure.source.id).and_then(|recording| {
         let server = recording.server();
@@ -147,7 +147,7 @@ fn evidence(site: &Site, figure: &Figure, run: &mut Run) -> Markup {
 }
 
 /// The link to the figure alone at `path`, and the code that embeds it if the site has a URL.
-fn embedding(site: &Site, figure: &Figure, path: &str) -> Markup {
+fn embedding(site: &Site, figure: &Figure, path: &str) -> Html {
     let code = site.options.url.as_ref().map(|url| {
         let title = plain_text::translated(site, &figure.caption.nodes);
         html! { iframe src={ (url) (path) } title=(title) width="100%" height="560" {} }
@@ -167,7 +167,7 @@ fn embedding(site: &Site, figure: &Figure, path: &str) -> Markup {
 }
 
 impl AuthorText for Site {
-    fn html(&self, text: &Markdown) -> Markup {
+    fn html(&self, text: &Markdown) -> Html {
         phrase(self, text)
     }
 

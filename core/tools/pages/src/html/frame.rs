@@ -1,6 +1,6 @@
 //! The parts that all pages share: the head and the footer.
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::{Navigation, ROOT, translation_note};
 use crate::{Page, Site};
@@ -10,7 +10,7 @@ const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; 
     img-src 'self' data:; connect-src 'self'; base-uri 'none'; form-action 'none'";
 
 /// Renders a whole page around the contents of its `main` element.
-pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Markup) -> String {
+pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Html) -> String {
     let navigation = Navigation {
         translation: site.translation(),
         is_built_in: site.is_built_in(),
@@ -19,14 +19,14 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Mark
     };
     let head = html! {
         meta name="description" content=(description);
-        (PreEscaped(site.social_tags(&site.path(page), title, description)))
-        @if page.is_translated() { (PreEscaped(site.alternate_links(&page.path()))) }
+        (Html::from_already_escaped(site.social_tags(&site.path(page), title, description)))
+        @if page.is_translated() { (Html::from_already_escaped(site.alternate_links(&page.path()))) }
         script type="module" src={ (ROOT) (site.options.manifest.url("read.js")) } {}
     };
     let body = html! {
         body.read {
-            (PreEscaped(navigation.render()))
-            main { (PreEscaped(translation_note(site.translation()))) (main) }
+            (Html::from_already_escaped(navigation.render()))
+            main { (Html::from_already_escaped(translation_note(site.translation()))) (main) }
             footer {
                 p {
                     (t!(site, "Pictures and replies come from hashslot, a Redis Cluster \
@@ -43,7 +43,7 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Mark
 }
 
 /// Renders an HTML document with the style sheet of the pages.
-pub fn document(site: &Site, title: &str, head: &Markup, body: &Markup) -> String {
+pub fn document(site: &Site, title: &str, head: &Html, body: &Html) -> String {
     let manifest = &site.options.manifest;
     let document = html! {
         (DOCTYPE)

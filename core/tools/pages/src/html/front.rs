@@ -3,7 +3,7 @@
 
 use hashslot_lab::reading::COURSE_PAGE;
 use hashslot_lesson::format::Node;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::live_figure::Rendered;
 use super::{ROOT, prose};
@@ -25,7 +25,7 @@ impl Site {
                     h1 { (prose::plain(self, &article.lesson.front.title)) }
                     p.course-summary { (prose::plain(self, &article.lesson.front.about)) }
                     .front-buttons {
-                        (PreEscaped(start))
+                        (Html::from_already_escaped(start.to_owned()))
                         a.front-more href="#how-it-works" { (t!(self, "How it works \u{2193}")) }
                     }
                     p.front-teachers {
@@ -53,7 +53,7 @@ impl Site {
 }
 
 /// Prose links are written for the static pages, which are two folders further down.
-fn at_root(markup: Markup) -> String {
+fn at_root(markup: Html) -> String {
     markup.into_string().replace(&format!("href=\"{ROOT}"), "href=\"")
 }
 
@@ -67,7 +67,7 @@ pub fn figures(site: &Site) -> Vec<File> {
 }
 
 /// A section begins with its heading and a question, which together are its entry in the index.
-fn index_entry(site: &Site, section: &[Part]) -> Markup {
+fn index_entry(site: &Site, section: &[Part]) -> Html {
     let [Part::Heading { anchor, inlines, .. }, Part::Prose(Node::Paragraph(question)), ..] =
         section
     else {
@@ -80,7 +80,7 @@ fn index_entry(site: &Site, section: &[Part]) -> Markup {
     }
 }
 
-fn contents(site: &Site, parts: &[Part]) -> Markup {
+fn contents(site: &Site, parts: &[Part]) -> Html {
     html! {
         @for part in parts {
             "\n"

@@ -1,7 +1,7 @@
 //! A live figure: a still picture with its controls, which `web/static/figure.js` brings to life.
 
 use hashslot_figure::{FigurePlayer, LiveFigure, Width};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 use super::{ROOT, frame};
 use crate::figure::live::confirmed;
@@ -13,8 +13,8 @@ pub struct Rendered<'a> {
     figure: LiveFigure,
     /// The path of the page that has the figure alone.
     path: String,
-    panel: Markup,
-    evidence: Markup,
+    panel: Html,
+    evidence: Html,
 }
 
 /// The path of the page that has `figure` alone.
@@ -33,7 +33,8 @@ impl<'a> Rendered<'a> {
         let mut player = FigurePlayer::new(figure.clone()).ok()?;
         let wide = player.frame(Width::Wide, site.translation()).ok()?;
         let narrow = player.frame(Width::Narrow, site.translation()).ok()?;
-        let panel = PreEscaped(figure.panel(Some([&wide, &narrow]), site.translation()));
+        let panel =
+            Html::from_already_escaped(figure.panel(Some([&wide, &narrow]), site.translation()));
 
         let evidence = html! {
             @for (position, server) in confirmed(&figure) {
@@ -48,7 +49,7 @@ impl<'a> Rendered<'a> {
     }
 
     /// The figure within a page.
-    pub fn in_page(&self) -> Markup {
+    pub fn in_page(&self) -> Html {
         let site = self.site;
         self.with_links(&html! {
             details.live-embed {
@@ -72,7 +73,7 @@ impl<'a> Rendered<'a> {
         (self.path.clone(), frame::document(self.site, title, &head, &body).into())
     }
 
-    fn with_links(&self, last: &Markup) -> Markup {
+    fn with_links(&self, last: &Html) -> Html {
         let definition = serde_json::to_string(&self.figure).expect("a figure is plain data");
         html! {
             figure.live-figure id={ "figure." (self.figure.name) } aria-label=(self.figure.caption)

@@ -2,7 +2,7 @@
 
 use hashslot_lab::reading::COURSE_PAGE;
 use hashslot_translation::Language;
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 use crate::{Page, Site};
 
@@ -60,7 +60,7 @@ pub fn sitemap(site: &Site) -> String {
     let paths =
         [(COURSE_PAGE.to_owned(), true)].into_iter().chain(pages).flat_map(in_each_language);
     let sitemap = html! {
-        (PreEscaped("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
+        (Html::from_already_escaped_const("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
         urlset xmlns="http://www.sitemaps.org/schemas/sitemap/0.9" {
             @for path in paths {
                 "\n" url { loc { (root) (path) } }

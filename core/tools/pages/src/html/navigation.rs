@@ -3,7 +3,7 @@
 use hashslot_lab::reading::{COURSE_PAGE, PATH_ANCHOR};
 use hashslot_message::message;
 use hashslot_translation::{Language, Translation};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::ROOT;
 use crate::Page;
@@ -67,7 +67,7 @@ impl Navigation<'_> {
     }
 
     /// The links to this page in the other languages. `web/static/language.js` stores a choice.
-    fn other_languages(&self) -> Markup {
+    fn other_languages(&self) -> Html {
         let english = self.page.map_or_else(|| COURSE_PAGE.to_owned(), Page::path);
         let others = Language::all().filter(|&other| other != self.translation.language());
         html! {

@@ -3,13 +3,13 @@
 use hashslot_lab::BuiltinLesson;
 use hashslot_lab::reading::{Collection, PageId};
 use hashslot_lesson::format::{Inline, Markdown, Node, Pointer};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::ROOT;
 use crate::{Page, Site, Solutions};
 
 /// Renders a heading that links to itself. The title of the page is its only `h1`.
-pub fn heading(site: &Site, level: u8, anchor: &str, text: &Markup) -> Markup {
+pub fn heading(site: &Site, level: u8, anchor: &str, text: &Html) -> Html {
     let label = t!(site, "Link to this part");
     let content = html! { (text) a.anchor href={ "#" (anchor) } aria-label=(label) {} };
     html! {
@@ -21,23 +21,23 @@ pub fn heading(site: &Site, level: u8, anchor: &str, text: &Markup) -> Markup {
     }
 }
 
-pub fn blocks(site: &Site, nodes: &[Node]) -> Markup {
+pub fn blocks(site: &Site, nodes: &[Node]) -> Html {
     html! { @for node in nodes { (block(site, node)) } }
 }
 
 /// Renders a short text: a single paragraph has no `p` element.
-pub fn phrase(site: &Site, text: &Markdown) -> Markup {
+pub fn phrase(site: &Site, text: &Markdown) -> Html {
     tight(site, &text.nodes)
 }
 
-fn tight(site: &Site, nodes: &[Node]) -> Markup {
+fn tight(site: &Site, nodes: &[Node]) -> Html {
     match nodes {
         [Node::Paragraph(parts)] => paragraph(site, parts),
         nodes => blocks(site, nodes),
     }
 }
 
-pub fn block(site: &Site, node: &Node) -> Markup {
+pub fn block(site: &Site, node: &Node) -> Html {
     let list = |items: &[Vec<Node>]| html! { @for item in items { li { (tight(site, item)) } } };
     match node {
         // A heading in a list or a quote is no section of the page.
@@ -60,7 +60,7 @@ pub fn block(site: &Site, node: &Node) -> Markup {
     }
 }
 
-fn table(site: &Site, rows: &[Vec<Vec<Inline>>]) -> Markup {
+fn table(site: &Site, rows: &[Vec<Vec<Inline>>]) -> Html {
     let Some((head, body)) = rows.split_first() else { return html! {} };
     let header = |cell: &[Inline]| match cell {
         [] => html! { td {} },
@@ -80,12 +80,12 @@ fn table(site: &Site, rows: &[Vec<Vec<Inline>>]) -> Markup {
 
 /// Renders a paragraph in the language of the site. Without a translation it is English, and
 /// marked.
-pub fn paragraph(site: &Site, english: &[Inline]) -> Markup {
+pub fn paragraph(site: &Site, english: &[Inline]) -> Html {
     translated(site, english, Fragments::Link)
 }
 
 /// Renders a paragraph of a moment or a repair, whose marked phrases point at the picture.
-pub fn pointing(site: &Site, english: &[Inline]) -> Markup {
+pub fn pointing(site: &Site, english: &[Inline]) -> Html {
     translated(site, english, Fragments::Point)
 }
 
@@ -96,7 +96,7 @@ enum Fragments {
     Point,
 }
 
-fn translated(site: &Site, english: &[Inline], fragments: Fragments) -> Markup {
+fn translated(site: &Site, english: &[Inline], fragments: Fragments) -> Html {
     match site.translation().paragraph(english) {
         Some(translated) => inlines(site, &translated, fragments),
         None => html! { span.untranslated lang="en" { (inlines(site, english, fragments)) } },
@@ -104,17 +104,17 @@ fn translated(site: &Site, english: &[Inline], fragments: Fragments) -> Markup {
 }
 
 /// Like [`paragraph`], for a text without markup.
-pub fn plain(site: &Site, english: &str) -> Markup {
+pub fn plain(site: &Site, english: &str) -> Html {
     paragraph(site, &[Inline::Text(english.to_owned())])
 }
 
-fn inlines(site: &Site, parts: &[Inline], fragments: Fragments) -> Markup {
+fn inlines(site: &Site, parts: &[Inline], fragments: Fragments) -> Html {
     html! { @for part in parts { (inline(site, part, fragments)) } }
 }
 
-fn inline(site: &Site, part: &Inline, fragments: Fragments) -> Markup {
+fn inline(site: &Site, part: &Inline, fragments: Fragments) -> Html {
     let inner = |parts: &[Inline]| inlines(site, parts, fragments);
-    let link = |to: &str, text: Markup| match href(site, to) {
+    let link = |to: &str, text: Html| match href(site, to) {
         Some(href) => html! { a href=(href) hreflang=[other_language(site, to)] { (text) } },
         None => text,
     };

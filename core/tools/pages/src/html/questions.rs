@@ -2,18 +2,18 @@
 //! can think first.
 
 use hashslot_lesson::format::{Markdown, Node, Predict, Quiz, Repairs};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::prose::{blocks, phrase, pointing};
 use super::transcript::commands;
 use crate::Site;
 
 /// The question of a prediction, followed by the `outcome` of its step, which the next text needs.
-pub fn prediction(site: &Site, predict: &Predict, outcome: &Markup) -> Markup {
+pub fn prediction(site: &Site, predict: &Predict, outcome: &Html) -> Html {
     card(site, &t!(site, "Predict"), &predict.ask, outcome)
 }
 
-pub fn quiz(site: &Site, quiz: &Quiz) -> Markup {
+pub fn quiz(site: &Site, quiz: &Quiz) -> Html {
     let rest = html! {
         ul { @for option in &quiz.options { li { (phrase(site, &option.text)) } } }
         details {
@@ -28,7 +28,7 @@ pub fn quiz(site: &Site, quiz: &Quiz) -> Markup {
     card(site, &t!(site, "Question"), &quiz.question, &rest)
 }
 
-pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Markup {
+pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Html {
     let rest = html! {
         details { summary { (t!(site, "Show a solution")) } (commands(site, solution)) }
     };
@@ -36,7 +36,7 @@ pub fn task(site: &Site, text: &Markdown, solution: &[String]) -> Markup {
 }
 
 /// A task with repairs. Each unfolds to its results.
-pub fn repairs(site: &Site, text: &Markdown, repairs: &Repairs) -> Markup {
+pub fn repairs(site: &Site, text: &Markdown, repairs: &Repairs) -> Html {
     let rest = html! {
         @for repair in &repairs.options {
             details {
@@ -59,7 +59,7 @@ pub fn repairs(site: &Site, text: &Markdown, repairs: &Repairs) -> Markup {
 }
 
 /// The question at which a page without solutions ends. `lab` is the URL of the lesson in the lab.
-pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Markup {
+pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Html {
     let rest = html! {
         p {
             (t!(site, "The rest of this lesson would tell you the answer, so it is only in the \
@@ -70,12 +70,12 @@ pub fn withheld(site: &Site, question: &Markdown, lab: &str) -> Markup {
     card(site, &t!(site, "Your turn"), question, &rest)
 }
 
-fn card(site: &Site, label: &str, question: &Markdown, rest: &Markup) -> Markup {
+fn card(site: &Site, label: &str, question: &Markdown, rest: &Html) -> Html {
     html! { .question { p.label { (label) } (blocks(site, &question.nodes)) (rest) } }
 }
 
 /// Renders the reason for a repair's result, which can point at the picture of the lab.
-fn reason(site: &Site, text: &Markdown) -> Markup {
+fn reason(site: &Site, text: &Markdown) -> Html {
     match &text.nodes[..] {
         [Node::Paragraph(parts)] => pointing(site, parts),
         _ => phrase(site, text),

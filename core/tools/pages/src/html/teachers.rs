@@ -4,7 +4,7 @@ use hashslot_lab::plans::{PLANS, Plan, Way};
 use hashslot_lab::{BUILTIN_INCIDENTS, BUILTIN_WORKSHOPS, BuiltinLesson, TRACKS, path};
 use hashslot_lesson::format::{FrontMatter, Markdown, Node};
 use hashslot_message::{Message, message};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{ROOT, frame, prose};
 use crate::{Page, Site};
@@ -46,7 +46,7 @@ pub fn teachers(site: &Site) -> String {
     frame::page(site, Page::Teachers, &title, &about, &main)
 }
 
-fn how_to(site: &Site) -> Markup {
+fn how_to(site: &Site) -> Html {
     let parts = [
         (
             message!("Present"),
@@ -84,7 +84,7 @@ fn how_to(site: &Site) -> Markup {
     }
 }
 
-fn plan(site: &Site, plan: &Plan) -> Markup {
+fn plan(site: &Site, plan: &Plan) -> Html {
     let Plan { name, minutes, .. } = *plan;
     let (first, used) = (plan.units[0].0, plan.minutes_of_first(plan.units.len()));
     let present = |id: &str| format!("{ROOT}index.html?present&plan={name}#lesson={id}");
@@ -163,7 +163,7 @@ fn plan(site: &Site, plan: &Plan) -> Markup {
     }
 }
 
-fn all_units(site: &Site) -> Markup {
+fn all_units(site: &Site) -> Html {
     let ids = |units: &[BuiltinLesson]| Vec::from_iter(units.iter().map(|unit| unit.id));
     let mut groups = vec![
         (message!("The course"), path::units().map(|unit| unit.id).collect()),
@@ -211,7 +211,7 @@ fn all_units(site: &Site) -> Markup {
 }
 
 /// The cell that describes a unit, and the one with its minutes.
-fn cells(site: &Site, id: &str) -> Markup {
+fn cells(site: &Site, id: &str) -> Html {
     let unit = BuiltinLesson::find(id).expect("a test finds every unit");
     let front = FrontMatter::parse(unit.source).expect("a test plays every built-in text");
     let title_of =
@@ -262,7 +262,7 @@ fn plain(site: &Site, text: &'static str) -> String {
 }
 
 /// Renders the parts of a text between backticks as code.
-fn with_code(text: &str) -> Markup {
+fn with_code(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 1 { code { (part) } } @else { (part) }

@@ -1,7 +1,7 @@
 //! Steps and their output, as a console.
 
 use hashslot_lab::decoded_text;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::Site;
 
@@ -9,7 +9,7 @@ use crate::Site;
 const PROGRAMS: [&str; 2] = ["redis-cli", "valkey-cli"];
 
 /// Renders each step with the lines that it printed; nothing if there is no step.
-pub fn transcript(site: &Site, steps: &[(String, Vec<String>)]) -> Markup {
+pub fn transcript(site: &Site, steps: &[(String, Vec<String>)]) -> Html {
     html! {
         @if !steps.is_empty() {
             pre.console {
@@ -39,6 +39,6 @@ fn simulator_action(step: &str) -> Option<&str> {
 }
 
 /// Renders lines to type, without output.
-pub fn commands(site: &Site, lines: &[String]) -> Markup {
+pub fn commands(site: &Site, lines: &[String]) -> Html {
     transcript(site, &lines.iter().map(|line| (line.clone(), Vec::new())).collect::<Vec<_>>())
 }

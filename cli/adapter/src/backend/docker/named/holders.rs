@@ -113,7 +113,9 @@ impl Holders<'_> {
         let api = self.docker.api();
         let holder = self.docker.run(container::create(api, self.run, &name, body))?;
         let started = self.docker.run(api.start_container(&holder, None));
-        started.map_err(|error| failed(&format!("hold the address of {}", member.name), &error))
+        started
+            .map(drop)
+            .map_err(|error| failed(&format!("hold the address of {}", member.name), &error))
     }
 }
 

@@ -63,7 +63,7 @@ impl Member {
 
     pub fn start(&self, docker: &Docker) -> LiveResult {
         let started = docker.run(docker.api().start_container(&self.id, None));
-        started.map_err(|error| failed(&format!("start {}", self.name), &error))
+        started.map(drop).map_err(|error| failed(&format!("start {}", self.name), &error))
     }
 
     /// Whether the container has exited, or does so within `timeout`.

@@ -87,8 +87,7 @@ pub(super) fn parse_slots(words: &[Bytes]) -> Result<SlotSet, Reply> {
     }
     let bounds: Vec<Slot> = words.iter().map(|word| parse_slot(word)).collect::<Result<_, _>>()?;
     let mut slots = SlotSet::default();
-    for pair in bounds.chunks_exact(2) {
-        let (first, last) = (pair[0], pair[1]);
+    for &[first, last] in bounds.as_chunks().0 {
         if first > last {
             return error(format!(
                 "start slot number {first} is greater than end slot number {last}"

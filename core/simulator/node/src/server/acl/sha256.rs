@@ -4,7 +4,7 @@ use sha2::{Digest, Sha256};
 
 /// Returns the SHA-256 hash of `text` in lowercase hex.
 pub(super) fn hex_digest(text: &[u8]) -> String {
-    format!("{:x}", Sha256::digest(text))
+    hex::encode(Sha256::digest(text))
 }
 
 #[cfg(test)]

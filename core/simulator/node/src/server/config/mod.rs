@@ -327,7 +327,7 @@ impl Config {
     pub(super) fn save_points(&self) -> Vec<(u64, u64)> {
         let numbers: Vec<u64> =
             self.save.split_ascii_whitespace().filter_map(|word| word.parse().ok()).collect();
-        numbers.chunks_exact(2).map(|pair| (pair[0], pair[1])).collect()
+        numbers.as_chunks().0.iter().map(|&[seconds, changes]| (seconds, changes)).collect()
     }
 
     /// Returns the names and values of the settings that differ from their defaults.

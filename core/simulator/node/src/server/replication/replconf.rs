@@ -158,8 +158,8 @@ fn replconf(server: &mut Server, conn: ConnId, args: &[Bytes]) -> CommandResult 
         return Err(Reply::syntax_error());
     }
     let mut conf = server.client(conn).expect(CONNECTED).replconf;
-    for pair in args[1..].chunks_exact(2) {
-        let (option, value) = (pair[0].to_ascii_lowercase(), &pair[1]);
+    for [option, value] in args[1..].as_chunks().0 {
+        let option = option.to_ascii_lowercase();
         match option.as_slice() {
             b"ack" => {
                 let offset =

@@ -415,12 +415,12 @@ fn hsetex(call: &mut Call) -> CommandResult {
     let is_due = at.is_some_and(|at| is_due(call.context, at));
     let sizes = call.context.sizes;
     call.modify_or_create(key, |hash: &mut Hash| {
-        for pair in pairs.chunks_exact(2) {
-            let kept = hash.expiry(&pair[0]).filter(|_| options.lifetime == TtlOption::Keep);
-            hash.set(&pair[0], pair[1].clone(), &sizes);
-            hash.set_expiry(&pair[0], at.or(kept));
+        for [field, value] in pairs.as_chunks().0 {
+            let kept = hash.expiry(field).filter(|_| options.lifetime == TtlOption::Keep);
+            hash.set(field, value.clone(), &sizes);
+            hash.set_expiry(field, at.or(kept));
             if is_due {
-                hash.remove(&pair[0]);
+                hash.remove(field);
             }
         }
         Ok(())

@@ -72,8 +72,8 @@ fn hset(
 fn set_fields(call: &mut Call, pairs: &[Bytes]) -> Result<usize, Reply> {
     let (key, sizes) = (&call.args[1], call.context.sizes);
     let new = call.modify_or_create(key, |hash: &mut Hash| {
-        let pairs = pairs.chunks_exact(2);
-        Ok(pairs.filter(|pair| hash.set(&pair[0], pair[1].clone(), &sizes)).count())
+        let pairs = pairs.as_chunks().0.iter();
+        Ok(pairs.filter(|[field, value]| hash.set(field, value.clone(), &sizes)).count())
     })?;
     call.notify(EventClasses::HASH, "hset", key);
     Ok(new)

@@ -154,7 +154,7 @@ fn serve(
             ReadMode::New | ReadMode::Unblocked => {
                 let pending =
                     Pending { consumer: consumer.clone(), delivered_ms: now_ms, delivery_count: 1 };
-                let pending = Some(pending).filter(|_| request.ack == NeedsAck::Yes);
+                let pending = (request.ack == NeedsAck::Yes).then_some(pending);
                 deliver_new(entries, group, pending, count, dialect, propagation)
             }
         };

@@ -237,10 +237,10 @@ fn check_pairs(args: &[Bytes], name: &'static str) -> Result<(), Reply> {
 
 fn set_pairs(call: &mut Call, reply: Reply) -> Outcome {
     let mut touched = Vec::new();
-    for pair in call.args[1..].chunks_exact(2) {
-        call.store(&pair[0], Value::String(pair[1].clone()));
-        call.notify(EventClasses::STRING, "set", &pair[0]);
-        touched.push(pair[0].clone());
+    for [key, value] in call.args[1..].as_chunks().0 {
+        call.store(key, Value::String(value.clone()));
+        call.notify(EventClasses::STRING, "set", key);
+        touched.push(key.clone());
     }
     call.changed(reply, touched)
 }

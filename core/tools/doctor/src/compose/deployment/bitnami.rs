@@ -66,7 +66,7 @@ impl Process<'_, '_> {
         }
         let mut server = setup.server;
         self.arguments(&mut server, command.get(1..).unwrap_or_default(), &Origin::Argument)?;
-        self.container.server = Some(server).filter(|_| !self.only_creates());
+        self.container.server = (!self.only_creates()).then_some(server);
         Ok(())
     }
 

@@ -131,19 +131,15 @@ pub fn parse(text: &str, offset: usize) -> Result<Vec<Rc<Node>>, YamlError> {
         let (event, span) =
             event.map_err(|error| YamlError::Syntax(offset + error.marker().line()))?;
         let (line, last_line) = (offset + span.start.line(), offset + span.end.line());
-        let is_mapping = matches!(event, Event::MappingStart(..));
-        let tag = match &event {
-            Event::Scalar(.., Some(tag))
-            | Event::SequenceStart(.., Some(tag))
-            | Event::MappingStart(.., Some(tag)) => tag.suffix(),
-            _ => "",
-        };
+        let is_mapping = matches!(event, Event::MappingStart { .. });
+        let tag = event.tag().map_or("", |tag| tag.suffix());
         let resets = tag == "reset";
         let replaces = resets || tag == "override";
-        let is_plain = tag != "str" && matches!(event, Event::Scalar(_, ScalarStyle::Plain, ..));
+        let is_plain =
+            tag != "str" && matches!(event, Event::Scalar { style: ScalarStyle::Plain { .. }, .. });
 
         let (node, anchor, added) = match event {
-            Event::Scalar(text, _, anchor, _) => {
+            Event::Scalar { value: text, anchor_id: anchor, .. } => {
                 let size = 1 + text.len() / 100;
                 let is_null = is_plain && matches!(&*text, "" | "~" | "null" | "Null" | "NULL");
                 let is_typed = is_plain && is_typed(&text);
@@ -152,11 +148,12 @@ pub fn parse(text: &str, offset: usize) -> Result<Vec<Rc<Node>>, YamlError> {
                 let node = Node { replaces, is_typed, size, ..Node::new(line, last_line, value) };
                 (Rc::new(node), anchor, size)
             }
-            Event::Alias(id) => {
+            Event::Alias { anchor_id: id, .. } => {
                 let node = anchors.get(&id).ok_or(YamlError::Syntax(line))?;
                 (node.clone(), 0, node.size)
             }
-            Event::SequenceStart(_, anchor, _) | Event::MappingStart(_, anchor, _) => {
+            Event::SequenceStart { anchor_id: anchor, .. }
+            | Event::MappingStart { anchor_id: anchor, .. } => {
                 open.push(Open {
                     line,
                     anchor,
@@ -167,7 +164,7 @@ pub fn parse(text: &str, offset: usize) -> Result<Vec<Rc<Node>>, YamlError> {
                 });
                 continue;
             }
-            Event::SequenceEnd | Event::MappingEnd => {
+            Event::SequenceEnd { .. } | Event::MappingEnd { .. } => {
                 let ended = open.pop().ok_or(YamlError::Syntax(line))?;
                 let anchor = ended.anchor;
                 (Rc::new(ended.into_node(last_line)?), anchor, 1)
@@ -210,7 +207,7 @@ impl Open {
 }
 
 fn mapping(children: &[Rc<Node>]) -> Result<Value, YamlError> {
-    let entries = children.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone()));
+    let entries = children.as_chunks().0.iter().map(|[key, value]| (key.clone(), value.clone()));
     let (merges, mut own): (Vec<_>, Vec<_>) =
         entries.partition(|(key, _)| key.text() == Some("<<"));
     let mut keys = BTreeSet::new();

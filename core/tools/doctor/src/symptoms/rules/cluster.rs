@@ -182,7 +182,7 @@ fn several_failed(history: &History, mut marks: Vec<Event>) -> Option<Sighting> 
 fn failover(history: &History, demotions: &BTreeMap<u64, (&History, Event)>) -> Option<Sighting> {
     let (mut is_manual, mut won) = (false, None);
     for event in history.events.of(&[Manual, ManualTimeout, Promoted, Elected]) {
-        won = Some(event).filter(|_| event.kind == Elected && !is_manual).or(won);
+        won = (event.kind == Elected && !is_manual).then_some(event).or(won);
         is_manual = event.kind == Manual;
     }
     let won = won?;
