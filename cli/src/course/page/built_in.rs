@@ -37,7 +37,9 @@ impl Writer<'_> {
         };
         let first = button(Some("to-path"));
         html! {
-            @if let Some(site) = site { (Html::from_already_escaped(site.front(&first.into_string()))) }
+            @if let Some(site) = site {
+                (Html::from_already_escaped(site.front(&first.into_string())))
+            }
             @else { (self.hero(&first)) }
             p.front-end { (button(None)) }
             (self.tools())

@@ -20,7 +20,9 @@ pub fn page(site: &Site, page: Page, title: &str, description: &str, main: &Html
     let head = html! {
         meta name="description" content=(description);
         (Html::from_already_escaped(site.social_tags(&site.path(page), title, description)))
-        @if page.is_translated() { (Html::from_already_escaped(site.alternate_links(&page.path()))) }
+        @if page.is_translated() {
+            (Html::from_already_escaped(site.alternate_links(&page.path())))
+        }
         script type="module" src={ (ROOT) (site.options.manifest.url("read.js")) } {}
     };
     let body = html! {
