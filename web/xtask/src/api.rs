@@ -1,7 +1,7 @@
 //! Adds the names that the libraries export to `tests/released/rust-names.txt`: modules, items,
 //! fields, variants and methods. `tests/released/README.md` describes the list.
 //!
-//! The input is rustdoc's JSON, whose format is unstable; this reads that of Rust 1.95.
+//! The input is rustdoc's JSON, whose format is unstable; this reads that of Rust 1.100.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
