@@ -257,6 +257,12 @@ class LiveFigure {
     for (const node of this.figure.has_tools ? picture.querySelectorAll(".node") : []) {
       node.setAttribute("role", "button");
       node.setAttribute("tabindex", "0");
+
+      // Voice control finds a button by its visible text, so that must be its name (WCAG 2.5.3).
+      if (node.textContent && node.hasAttribute("aria-label")) {
+        node.setAttribute("aria-description", node.getAttribute("aria-label"));
+        node.removeAttribute("aria-label");
+      }
     }
   }
 

@@ -9,7 +9,7 @@ function takePicture() {
     open_slots: all(".pin[data-slot]").map((pin) => Number(pin.dataset.slot)),
     text: all("text").map((text) => text.textContent),
     cards: all(".node").map((node) => ({
-      label: node.getAttribute("aria-label"),
+      label: node.ariaDescription ?? node.ariaLabel,
       is_silent: node.dataset.truth === "silent",
       is_master: node.dataset.role === "master",
       pfail: count(node.dataset.pfail),

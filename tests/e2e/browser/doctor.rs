@@ -10,7 +10,7 @@ use serde_json::json;
 const EXAMPLE: &str = include_str!("../../../web/src/screens/doctor/example.txt");
 const CONFIG: &str =
     "port 6379\ndir /data\ntimeout 0\ncluster-enabled yes\nrequirepass swordfish\nhz 10\n";
-const FAILED_MASTER: &str = ".node[data-truth=gone][aria-label*='192.0.2.13']";
+const FAILED_MASTER: &str = ".node[data-truth=gone][aria-description*='192.0.2.13']";
 
 async fn opened(screen: Screen) -> Option<(Browser, FileServer, Page)> {
     let browser = Browser::pooled().await?;
@@ -49,9 +49,9 @@ async fn the_example_gets_a_cause_and_a_repair_that_plays_on_the_copy() {
 
     page.evaluate("pageClock.hold();").await;
     page.click(".play-repair").await;
-    page.tick_until_found(".node[data-role=master][aria-label^='192.0.2.16']").await;
+    page.tick_until_found(".node[data-role=master][aria-description^='192.0.2.16']").await;
     page.click("#back-to-text").await;
-    page.find(".node[data-role=replica][aria-label^='192.0.2.16']").await;
+    page.find(".node[data-role=replica][aria-description^='192.0.2.16']").await;
 
     page.reload().await;
     page.find(FAILED_MASTER).await;
@@ -127,11 +127,11 @@ async fn a_sentinel_gets_a_copy_and_an_unknown_error_is_not_called_healthy() {
     diagnose(&page, MASTERS).await;
     page.wait_for_text(".repair .commands", "SENTINEL SET m quorum 2").await;
     page.find(".finding .tried").await;
-    page.find(".node[data-truth=gone][aria-label*='192.0.2.10']").await;
+    page.find(".node[data-truth=gone][aria-description*='192.0.2.10']").await;
     page.screenshot("diagnose-sentinel").await;
     page.evaluate("pageClock.hold();").await;
     page.click(".play-repair").await;
-    page.tick_until_found(".node[data-role=master][aria-label^='7001']").await;
+    page.tick_until_found(".node[data-role=master][aria-description^='7001']").await;
     page.assert_clean().await;
 }
 
@@ -156,7 +156,7 @@ async fn a_compose_folder_gets_four_answers_a_diff_and_a_sandbox() {
     assert!(!text_of(&page, "#pasted-files").await.contains("diary"));
     page.click("#diagnose").await;
     page.wait_for_text(".file-change ins", "cluster-announce").await;
-    page.find(".node[aria-label*='redis-2']").await;
+    page.find(".node[aria-description*='redis-2']").await;
     let answers = page.evaluate(ANSWERS).await;
     assert_eq!(answers, json!(["yes", "no", "no", "no"]));
     let kept =
@@ -170,7 +170,7 @@ async fn a_compose_folder_gets_four_answers_a_diff_and_a_sandbox() {
     page.find(".in-sandbox .node").await;
     page.evaluate("pageClock.hold();").await;
     page.type_into("#terminal-line", &format!("docker stop redis-2{}", key::ENTER)).await;
-    page.tick_until_found(".node[data-truth=gone][aria-label*='redis-2']").await;
+    page.tick_until_found(".node[data-truth=gone][aria-description*='redis-2']").await;
     page.click("#to-report").await;
     page.find("#trials").await;
     page.reload().await;

@@ -36,7 +36,7 @@ const CONTENT_OF: &str = "const contentOf = (frame) => {
     if (panel) return [panel.textContent];
     const svg = frame.querySelector('svg.picture');
     const cards = [...svg.querySelectorAll('.node, .client')];
-    return [svg, ...cards].map((part) => part.getAttribute('aria-label'));
+    return [svg, ...cards].map((part) => part.ariaDescription ?? part.ariaLabel);
 };";
 
 fn answers() -> impl Iterator<Item = &'static Article> {

@@ -108,14 +108,14 @@ async fn a_failover_is_watched_rewound_explained_and_copied() {
     page.find("#track [data-label='new master']:not(.ahead)").await;
 
     page.click("#what-if").await;
-    page.find(&format!(".in-sandbox .node[data-truth=gone][aria-label*='{HOSTILE}']")).await;
+    page.find(&format!(".in-sandbox .node[data-truth=gone][aria-description*='{HOSTILE}']")).await;
     page.wait_for_text("#copy-banner", "Simulated copy").await;
     assert_eq!(count(&page, "#real-status").await, 0);
     inspect(&page, "copy").await;
     // The recorded replica on port 7005, which has another port in the simulator.
     let name = format!("{HOSTILE}36b");
     page.type_into("#terminal-line", &format!("kill {name}{}", key::ENTER)).await;
-    page.find(&format!(".node[data-truth=gone][aria-label*='{name}']")).await;
+    page.find(&format!(".node[data-truth=gone][aria-description*='{name}']")).await;
     page.wait_for_text("#terminal-log", &format!("kill {name}")).await;
     let stored = "return Object.keys(localStorage).filter((key) => key.endsWith('sandbox'));";
     assert_eq!(page.evaluate(stored).await, json!([]), "the user's own sandbox stays");

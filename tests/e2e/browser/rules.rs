@@ -55,7 +55,7 @@ async fn a_card_opens_its_menu_and_a_finger_taps_a_command_together() {
     assert_eq!(page.audit("a tapped command").await, [""; 0]);
     page.assert_fits().await;
     page.tap("#terminal-send").await;
-    page.tick_until_found(".node[data-port='7004'][aria-label*='replica of 7000']").await;
+    page.tick_until_found(".node[data-port='7004'][aria-description*='replica of 7000']").await;
     page.find("main[data-actions='1']").await;
     page.assert_clean().await;
 }

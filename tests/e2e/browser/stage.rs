@@ -107,7 +107,7 @@ async fn a_layer_is_switched_off_and_on() {
     page.click("#view [data-layer=keys]").await;
     page.wait_for_value("return !document.querySelector('#stage .key');").await;
     page.click("#view [data-layer=disk]").await;
-    page.find(".node[aria-label*='disk: snapshot']").await;
+    page.find(".node[aria-description*='disk: snapshot']").await;
 }
 
 #[tokio::test]

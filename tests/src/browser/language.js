@@ -3,7 +3,7 @@
 window.languageCheck ??= (() => {
   // Commands, replies and logs stay as Redis prints them. The switch names its languages.
   const VERBATIM = "code, pre, kbd, samp, script, template, .transcript, #terminal-log .entered, .logo, [lang]:not(html)";
-  const ATTRIBUTES = ["aria-label", "title"];
+  const ATTRIBUTES = ["aria-label", "aria-description", "title"];
   // Names, two states in the words of Redis, a quoted value, and a step.
   const LITERALS = [/\b(Redis|hashslot|redis-cli|ok|fail)\b/g, /"\w+"/g, /\$ [^⟧]*/g];
   const all = (selector) => [...document.querySelectorAll(selector)];

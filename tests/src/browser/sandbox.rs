@@ -209,7 +209,7 @@ impl SandboxUser {
     /// What the stage says about roles and slots, as sorted phrases: `7000 is a master`, `7003 is
     /// a replica of 7000`, `Slots 0-5460 belong to 7000`.
     pub async fn cluster(&self) -> Vec<String> {
-        let script = r"const label = (it) => it.getAttribute('aria-label');
+        let script = r"const label = (it) => it.ariaDescription ?? it.ariaLabel;
             const role = (it) =>
                 `${it.dataset.port} is ${label(it).match(/a master|a replica of \d+/)}`;
             const slots = label(document.querySelector('#stage')).match(/Slots \S+ belong to \d+/g);

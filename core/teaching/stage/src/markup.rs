@@ -90,6 +90,7 @@ attributes! {
     DataTruth = "data-truth",
     DataWhat = "data-what",
     DataZone = "data-zone",
+    AriaDescription = "aria-description",
 }
 
 impl Element {

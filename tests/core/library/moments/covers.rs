@@ -7,7 +7,8 @@ use super::drawn::{DESKTOP, PHONE, Part, Viewer};
 
 /// The text alternative of a card, as its sentences. It has all rows, whether they fit or not.
 fn sentences(card: &Part) -> Vec<String> {
-    let text = card.get(Attribute::AriaLabel);
+    let text = card.get(Attribute::AriaDescription);
+    assert!(!text.is_empty(), "the card has no text alternative");
     text.split_inclusive(". ").map(|sentence| sentence.trim().to_owned()).collect()
 }
 

@@ -137,7 +137,7 @@ fn check_count(viewer: &Viewer, picture: &Part) -> bool {
     let Some((port, fact)) = fresh_fact(viewer) else { return false };
     // The text alternative also has the rows for which a small card has no room.
     let card = picture.card(port);
-    let card = card.text() + card.get(Attribute::AriaLabel);
+    let card = card.text() + card.get(Attribute::AriaDescription);
     let count = match *fact {
         // A node that has flagged FAIL no longer counts itself.
         Fact::ReportAdded { .. } if card.contains(" FAIL") => return false,

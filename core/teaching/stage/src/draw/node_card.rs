@@ -30,7 +30,7 @@ pub struct NodeCard {
     /// The node's port.
     pub port: u16,
     pub(crate) area: Rect,
-    /// The card's `aria-label`, which includes the rows that do not fit.
+    /// The card's text for screen readers, which includes the rows that do not fit.
     pub(crate) description: String,
     /// Whether the Tab key stops at the card. The arrow keys reach every card.
     pub(crate) is_tab_stop: bool,
@@ -187,17 +187,22 @@ impl NodeCard {
     /// Draws the card as a button that opens the node's menu. The caller adds the listeners.
     /// A real node has no menu: its tile selects it, and its full card only takes the focus.
     pub fn button(&self, measure: &dyn TextMeasure) -> Element {
-        let role = if self.contact.is_none() || self.is_tile { "button" } else { "img" };
+        let is_button = self.contact.is_none() || self.is_tile;
+        let has_text = !self.is_tile || self.area.width() >= LABELLED_MIN;
+
+        // Voice control finds a button by its visible text, so that must be its name (WCAG 2.5.3).
+        let described_as =
+            if is_button && has_text { Attribute::AriaDescription } else { Attribute::AriaLabel };
         let card = self
-            .labelled(measure)
-            .with(Attribute::Role, role)
+            .described(described_as, measure)
+            .with(Attribute::Role, if is_button { "button" } else { "img" })
             .with(Attribute::Tabindex, if self.is_tab_stop { "0" } else { "-1" });
         if self.contact.is_some() { card } else { card.with(Attribute::AriaHaspopup, "menu") }
     }
 
     /// Draws the card for a static page.
     pub fn image(&self, measure: &dyn TextMeasure) -> Element {
-        self.labelled(measure).with(Attribute::Role, "img")
+        self.described(Attribute::AriaLabel, measure).with(Attribute::Role, "img")
     }
 
     /// Draws the full card, without event handlers, of a node that a large cluster shows as a small
@@ -206,12 +211,12 @@ impl NodeCard {
         self.positioned("").child(self.body(measure))
     }
 
-    fn labelled(&self, measure: &dyn TextMeasure) -> Element {
+    fn described(&self, described_as: Attribute, measure: &dyn TextMeasure) -> Element {
         let [pfail, fail] = (self.flagged_by.each_ref())
             .map(|ports| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "));
         let ring = Rect::at(0.0, 0.0, self.area.width(), self.area.height()).grown(3.5);
         self.positioned("node")
-            .with(Attribute::AriaLabel, &self.description)
+            .with(described_as, &self.description)
             .with(Attribute::DataPort, self.port.to_string())
             .with(Attribute::DataRef, self.port.to_string())
             .with(Attribute::DataTruth, truth_class(self.truth, self.contact))

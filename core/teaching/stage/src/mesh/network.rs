@@ -143,7 +143,6 @@ impl<'a> Circle<'a> {
                 .with(Attribute::DataPort, node.port.to_string())
                 .with(Attribute::DataRef, node.port.to_string())
                 .with(Attribute::DataState, state)
-                .with(Attribute::AriaLabel, description.render(pen.locale))
                 .child(rect("ring", area.grown(3.5), area.height() / 2.0 + 3.5))
                 .child(rect("body", area, area.height() / 2.0))
                 .child(text(&name, Font::Bold, size, name_at, "middle"))
@@ -151,12 +150,15 @@ impl<'a> Circle<'a> {
                     has_role.then(|| pen.line(&role, Font::Sans, area.row(21.0, 11.0), "middle")),
                 );
 
+        // A button keeps its visible text as its name, for voice control (WCAG 2.5.3).
+        let description = description.render(pen.locale);
         match has_menu {
             true => element
+                .with(Attribute::AriaDescription, description)
                 .with(Attribute::Role, "button")
                 .with(Attribute::AriaHaspopup, "menu")
                 .with(Attribute::Tabindex, "0"),
-            false => element.with(Attribute::Role, "img"),
+            false => element.with(Attribute::AriaLabel, description).with(Attribute::Role, "img"),
         }
     }
 
