@@ -14,7 +14,8 @@ const ITEMS_MAX: usize = 20;
 /// and those controls of the next action that a click would not hit.
 const PICTURE: &str = r"const all = (selector) => [...document.querySelectorAll(selector)];
     const cards = all('#stage .node');
-    const role = (card) => (card.ariaDescription ?? card.ariaLabel).match(/a master|a replica of \d+/)?.[0];
+    const role = (card) =>
+        (card.ariaDescription ?? card.ariaLabel).match(/a master|a replica of \d+/)?.[0];
     const cluster = [
         !!document.querySelector('.challenge'),
         cards.map((card) => [card.dataset.port, role(card)]).sort(),
