@@ -23,9 +23,7 @@ pub fn answers(project: &Project) -> [&'static str; 4] {
         return [if has_started { "yes" } else { "no" }, "no", reach(&servers), restart];
     }
     let reach = reach(&servers);
-    for key in keys() {
-        assert!(servers.iter().any(|server| server.ask(&["SET", &key, "kept"]) == "OK"), "{key}");
-    }
+    write_keys(&servers);
     project.compose(&["restart"]);
     if !has_survived(project) {
         return ["yes", "yes", reach, "no"];
@@ -33,6 +31,26 @@ pub fn answers(project: &Project) -> [&'static str; 4] {
     project.compose(&["down"]);
     project.compose(&["up", "--detach"]);
     ["yes", "yes", reach, if has_survived(project) { "yes" } else { "partly" }]
+}
+
+/// Whether the servers and their keys survive `down` and `up`, with a new address for each.
+pub fn survives_new_addresses(project: &mut Project) -> bool {
+    let old = started(project).filter(|servers| forms(servers)).expect("the servers form");
+    write_keys(&old);
+
+    project.compose(&["down"]);
+    project.move_addresses();
+    project.compose(&["up", "--detach"]);
+    for server in started(project).expect("the servers start again") {
+        assert!(old.iter().all(|old| old.inner != server.inner), "{:?} is not new", server.inner);
+    }
+    has_survived(project)
+}
+
+fn write_keys(servers: &[Server]) {
+    for key in keys() {
+        assert!(servers.iter().any(|server| server.ask(&["SET", &key, "kept"]) == "OK"), "{key}");
+    }
 }
 
 fn keys() -> impl Iterator<Item = String> {
@@ -70,8 +88,11 @@ fn has_joined(server: &Server, all: &[Server]) -> bool {
         server.ask(&["CLUSTER", "INFO"]).contains("cluster_state:ok")
             && server.ask(&["CLUSTER", "NODES"]).matches(" connected").count() == all.len()
     } else {
-        info.contains("master_link_status:up")
-            || info.contains(&format!("connected_slaves:{replicas}"))
+        let is_linked = info.contains("master_link_status:up")
+            || info.contains(&format!("connected_slaves:{replicas}"));
+        // A Sentinel says `status=ok` for half a minute even of an address where nobody listens.
+        let watchers = server.ask(&["CLIENT", "LIST"]).matches("-cmd ").count();
+        is_linked && watchers >= sentinels
     }
 }
 

@@ -74,14 +74,20 @@ impl Files {
     }
 }
 
-/// Checks the answers for the original files, and then those after each repair in turn.
-fn check(name: &str, stages: &[&str]) {
-    let (mut files, folder) =
-        (Files::default(), root().join("tests/data/compose/deployments").join(name));
-    // Two runs would ask for the same subnet.
+/// Reads a deployment, and locks it: two runs would ask for the same subnet.
+fn open(name: &str) -> (Files, fs::File) {
+    let folder = root().join("tests/data/compose/deployments").join(name);
     let lock = fs::File::open(folder.join("compose.yaml")).unwrap();
     lock.lock().unwrap();
+
+    let mut files = Files::default();
     files.read(&folder, Path::new(""), ports::take(PORTS));
+    (files, lock)
+}
+
+/// Checks the answers for the original files, and then those after each repair in turn.
+fn check(name: &str, stages: &[&str]) {
+    let (mut files, _lock) = open(name);
     for (stage, expected) in stages.iter().enumerate() {
         let Some(project) = Project::up(name, files.write()) else { return };
         let real = measure::answers(&project);
@@ -138,4 +144,20 @@ fn a_replica_needs_the_password_and_a_master_needs_a_volume() {
 #[test]
 fn sentinels_refuse_a_host_name_by_default() {
     check("sentinel-names", &["no no no unknown", "yes yes no yes"]);
+}
+
+#[test]
+fn sentinels_find_a_master_at_a_new_address_only_if_they_have_saved_its_name() {
+    let (mut files, _lock) = open("sentinel-addresses");
+    for (announces_names, verdict, survives) in [(false, "partly", false), (true, "yes", true)] {
+        if announces_names {
+            let sentinels = files.0.iter_mut().filter(|(path, _)| path.ends_with("sentinel.conf"));
+            sentinels.for_each(|(_, text)| text.push_str("sentinel announce-hostnames yes\n"));
+        }
+
+        let Some(mut project) = Project::up("sentinel-addresses", files.write()) else { return };
+        let has_survived = measure::survives_new_addresses(&mut project);
+        assert_eq!(has_survived, survives, "{}", project.compose(&["logs", "--tail", "15"]));
+        assert_eq!(files.diagnose()["deployment"]["answers"][3]["verdict"], verdict);
+    }
 }

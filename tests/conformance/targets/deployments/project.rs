@@ -21,6 +21,8 @@ pub struct Project {
     folder: TempDir,
     program: PathBuf,
     image: &'static str,
+    /// The variable `FIRST_HOST`, with which a file chooses the range of its dynamic addresses.
+    first_host: u8,
 }
 
 /// The container of a server or a Sentinel.
@@ -35,7 +37,8 @@ impl Project {
     /// Starts the Compose file in `folder`; `None` without Docker or Compose.
     pub fn up(name: &str, folder: TempDir) -> Option<Project> {
         let name = format!("{name}-{}", std::process::id());
-        let project = Project { name, folder, image: image::name()?, program: program()? };
+        let project =
+            Project { name, folder, image: image::name()?, program: program()?, first_host: 0 };
         let config = project.compose(&["config", "--format", "json"]);
         let config: Value = serde_json::from_str(&config).unwrap();
         for service in config["services"].as_object().unwrap().values() {
@@ -55,6 +58,11 @@ impl Project {
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
+    /// Has the next `up` take its addresses from the upper half of the subnet.
+    pub fn move_addresses(&mut self) {
+        self.first_host = 128;
+    }
+
     /// All containers but that of the service `create`.
     pub fn servers(&self) -> Vec<Server> {
         let ids = self.compose(&["ps", "--all", "--quiet"]);
@@ -66,7 +74,7 @@ impl Project {
     fn command(&self) -> Command {
         let mut command = Command::new(&self.program);
         command.args(["--project-name", &self.name]).current_dir(&self.folder);
-        command.env("REDIS_IMAGE", self.image);
+        command.env("REDIS_IMAGE", self.image).env("FIRST_HOST", self.first_host.to_string());
         command
     }
 }

@@ -210,6 +210,30 @@ fn a_restart_keeps_only_what_is_saved_on_a_volume() {
 }
 
 #[test]
+fn sentinels_that_save_an_address_of_dockers_choice_may_not_survive_a_restart() {
+    let names = format!("{MONITOR}sentinel announce-hostnames yes\n");
+    let named_replica = "--replica-announce-ip r";
+    // A Sentinel saves nothing in a file that is mounted by itself, so these work on a copy.
+    let copying = |cp: &str, replica: &str, conf: &str| {
+        let script =
+            format!("sh -c '{cp} /etc/s.conf /data/s.conf && redis-sentinel /data/s.conf'");
+        sentinels("", replica, conf).replace("redis-server /etc/s.conf --sentinel", &script)
+    };
+    let saving = |replica, conf| copying("cp -n", replica, conf);
+
+    check(&[
+        ("yynp", saving("", MONITOR)),
+        ("yynp", saving(named_replica, MONITOR)),
+        ("yynp", saving("", &names)),
+        ("yyny", saving(named_replica, &names)),
+        ("yyny", copying("cp", "", MONITOR)),
+    ]);
+
+    let report = examine(&read(&saving("", MONITOR)));
+    assert_eq!(report.findings[0].problem.kind, "problem-sentinels-need-same-addresses");
+}
+
+#[test]
 fn the_lesson_of_a_deployment_ends_with_servers_that_take_writes() {
     let locked = format!("{ANNOUNCED} --requirepass example1 --masterauth example1");
     for text in [cluster(&locked, PORTS), sentinels("", "", MONITOR)] {

@@ -245,6 +245,7 @@ impl Setup<'_, '_, '_> {
             path: format!("/bitnami/{image}/conf/sentinel.conf"),
             source: mounted.as_ref().and_then(|content| content.source.clone()),
             is_read_only: false,
+            is_replaced: false,
         });
         self.default("protected-mode no");
         if let Some(content) = mounted {

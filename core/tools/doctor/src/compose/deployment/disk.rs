@@ -1,6 +1,6 @@
 //! The files that a container sees: written by a script, mounted, or copied into its image.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::folder::{Folder, Text};
 use super::{Container, Gap, Origin, Storage, path};
@@ -27,6 +27,8 @@ impl Content {
 #[derive(Default)]
 pub struct Disk {
     pub written: BTreeMap<String, Content>,
+    /// The written files whose earlier content is lost, at every start of the container.
+    pub replaced: BTreeSet<String>,
     /// The files that were written while the image was built.
     pub built: BTreeMap<String, Content>,
     /// The source and the target of each COPY.

@@ -39,6 +39,7 @@ impl Process<'_, '_> {
             .chain(&lines[stage..])
             .try_for_each(|line| self.instruction(line, build, &mut commands));
         (self.container.mounts, self.disk.built) = (mounts, std::mem::take(&mut self.disk.written));
+        self.disk.replaced.clear();
         result.map(|()| commands)
     }
 

@@ -210,6 +210,8 @@ pub struct ConfigFile {
     /// The user's file that it is, or is a copy of.
     pub source: Option<String>,
     pub is_read_only: bool,
+    /// Whether a script writes it anew at each start, and so drops what a Sentinel has saved in it.
+    pub is_replaced: bool,
 }
 
 /// A directive of redis.conf, which need not be valid.

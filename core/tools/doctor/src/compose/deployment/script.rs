@@ -195,6 +195,11 @@ impl Process<'_, '_> {
         {
             return Err(file.stop(Gap::Script));
         }
+        let keeps_content = command.appends
+            || matches!(values[..], ["touch", _] | ["sed", "-i", ..] | ["cp", "-n", ..]);
+        if !keeps_content {
+            self.disk.replaced.insert(path.clone());
+        }
         self.disk.written.insert(path, content);
         Ok(true)
     }

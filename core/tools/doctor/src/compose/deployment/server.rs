@@ -43,7 +43,9 @@ impl Process<'_, '_> {
             });
             self.load(&mut server, &content, 0)?;
             let is_read_only = self.container.mount(&path).is_some_and(|mount| mount.is_read_only);
-            server.config_file = Some(ConfigFile { path, source: content.source, is_read_only });
+            let is_replaced = self.disk.replaced.contains(&path);
+            server.config_file =
+                Some(ConfigFile { path, source: content.source, is_read_only, is_replaced });
         }
         self.arguments(&mut server, &args[usize::from(file.is_some())..], &Origin::Argument)?;
         self.replace_lookups(&mut server);

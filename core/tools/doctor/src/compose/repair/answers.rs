@@ -40,7 +40,7 @@ fn observed(played: &Played, stage: Stage, answer: &Answer) -> (Verdict, Message
         (Answer::Yes, Some(survival), Some(problem)) if !survival.needs_same_addresses => {
             (Verdict::Partly, problem)
         }
-        (_, Some(survival), _) => survived(survival, answer),
+        (_, Some(survival), _) => survived(survival, answer, played.trial.topology),
         (Answer::No(failures), ..) if is_later && failures.iter().all(is_inner_address) => (
             Verdict::Partly,
             message!(
@@ -96,7 +96,7 @@ fn passed(played: &Played, stage: Stage) -> Message {
     }
 }
 
-fn survived(survival: Survival, answer: &Answer) -> (Verdict, Message) {
+fn survived(survival: Survival, answer: &Answer, topology: Topology) -> (Verdict, Message) {
     let Survival { written, restarted, recreated, needs_same_addresses } = survival;
     let mut text = message!(
         "Of {written} keys, {restarted} are left after docker compose restart, and {recreated} \
@@ -109,8 +109,12 @@ fn survived(survival: Survival, answer: &Answer) -> (Verdict, Message) {
         text = text.then(message!("The new containers do not find each other by themselves."));
     }
     if needs_same_addresses {
-        text = text
-            .then(message!("The cluster stays down if Docker gives its nodes other addresses."));
+        text = text.then(match topology {
+            Topology::Sentinel => message!(
+                "The Sentinels can lose their master if Docker gives the servers other addresses."
+            ),
+            _ => message!("The cluster stays down if Docker gives its nodes other addresses."),
+        });
     }
     let verdict = if answer.is_yes() && !needs_same_addresses {
         Verdict::Yes

@@ -8,7 +8,7 @@ use std::mem::discriminant;
 
 use super::servers::{self, select, value, written};
 use crate::compose::deployment::{Container, Deployment, Ignored, Storage};
-use crate::compose::trial::{Answer, Failure, Link, Obstacle, Reason, Trial};
+use crate::compose::trial::{Answer, Failure, Link, Obstacle, Reason, Topology, Trial};
 use crate::paste::Quote;
 use crate::report::{Severity, Trial as Stage};
 
@@ -35,7 +35,7 @@ pub enum Kind {
     /// Several servers save snapshots in one directory. `rdbSave` in `rdb.c` writes `temp-PID.rdb`
     /// first, and containers have equal process ids. The simulator has no files to show this.
     SharedDirectory,
-    /// The cluster survives a restart only if Docker hands out the same addresses again.
+    /// The deployment survives a restart only if Docker hands out the same addresses again.
     NeedsSameAddresses,
 }
 
@@ -179,7 +179,7 @@ fn beside_trials(deployment: &Deployment, trial: &Trial) -> Vec<Fault> {
         }
         if trial.restart.is_yes()
             && trial.survival.is_some_and(|survival| survival.needs_same_addresses)
-            && servers::is_node(container)
+            && (servers::is_node(container) || trial.topology == Topology::Sentinel)
         {
             add(Some(Stage::Restart), Kind::NeedsSameAddresses, None, None);
         }

@@ -92,6 +92,10 @@ fn symptom(played: &Played, fault: &Fault) -> Symptom {
     let reason = match &fault.kind {
         Kind::Failed(reason) => reason,
         Kind::SharedDirectory => return RESTART.certain(Cause::SHARED_DIRECTORY),
+        Kind::NeedsSameAddresses if played.trial.topology == Topology::Sentinel => {
+            return warning(Problem::SENTINELS_NEED_SAME_ADDRESSES, "sentinel")
+                .advice(Advice::FIXED_OR_NAMED);
+        }
         Kind::NeedsSameAddresses => {
             return warning(Problem::NEEDS_SAME_ADDRESSES, "new-addresses")
                 .advice(Advice::ADDRESSES);

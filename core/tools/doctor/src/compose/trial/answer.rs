@@ -193,7 +193,8 @@ pub struct Survival {
     pub restarted: Kept,
     /// After `docker compose down` and `up`, at the same addresses.
     pub recreated: Kept,
-    /// Whether the cluster stays down if Docker hands out other addresses, which it may.
+    /// Whether the cluster stays down, or the Sentinels can lose their master, if Docker hands out
+    /// other addresses, which it may.
     pub needs_same_addresses: bool,
 }
 

@@ -89,11 +89,7 @@ fn check_file(sentinel: &Process, sentinels: &[&Process]) -> Attempt {
         let mut lines = sentinel.server.directives.iter().map(|directive| &directive.args);
         lines.find(|args| args.first().is_some_and(|option| option == "myid"))
     }
-    // A file that is mounted by itself cannot be replaced, so no Sentinel writes its id there.
-    let file = |sentinel: &Process| {
-        let path = &sentinel.server.config_file.as_ref()?.path;
-        sentinel.mount(path).filter(|mount| mount.target != *path).and(sentinel.lasting(path))
-    };
+    let file = |sentinel: &Process| sentinel.lasting(&sentinel.state_file()?.path);
     let is_twin = |&other: &&Process| {
         other != sentinel
             && (id(other).is_some() && id(other) == id(sentinel)

@@ -3,11 +3,12 @@
 use std::net::Ipv4Addr;
 
 use hashslot_base::SimDuration;
+use hashslot_node::Service;
 use hashslot_sim::step::{AddressStep, DiskState, Step};
 use hashslot_sim::{Level, Trace, World};
 use hashslot_store::Reply;
 
-use super::network::Place;
+use super::network::{Place, is_loopback};
 use super::stage::{Stage, node_address};
 use super::start::Process;
 use super::{Attempt, Doubt, Kept, Reason, Survival, all};
@@ -46,9 +47,11 @@ pub(super) fn restart_all(stage: &Stage) -> (Option<Survival>, Attempt) {
     }
     let start = |way| start_all(stage, world.clone(), way);
     let (restarted, recreated) = (start(Way::Restart), start(Way::Recreate));
+    let cluster_stays_down = || {
+        stage.members().any(|server| new_ip(stage, server).is_some()) && !start(Way::Move).is_formed
+    };
     let needs_same_addresses = restarted.is_formed
-        && stage.members().any(|server| new_ip(stage, server).is_some())
-        && !start(Way::Move).is_formed;
+        && (stage.members().any(|server| saves_dynamic_ip(stage, server)) || cluster_stays_down());
     let whole = Kept { keys: KEYS, is_formed: true };
     let attempt = match restarted == whole && recreated == whole {
         true => Ok(()),
@@ -137,6 +140,39 @@ fn new_ip(stage: &Stage, process: &Process) -> Option<Ipv4Addr> {
         && stage.routes.network.fixed_ip(process.place).is_none()
         && !stage.groups.iter().any(|group| group.is_local);
     moves.then(|| Ipv4Addr::from_bits(FIRST_NEW_IP.to_bits() + owner as u32))
+}
+
+/// Whether `process` is a Sentinel that starts again with an address that Docker had chosen for a
+/// master or a replica.
+///
+/// A Sentinel saves host names in its file only with `announce-hostnames` (`sentinel.c:
+/// rewriteConfigSentinelOption`). A stale address of a replica matters too: if the master gets it,
+/// the Sentinel makes the master a replica of itself. This is a rule and not a simulation, because
+/// the stage gives its replicas and Sentinels no host names.
+fn saves_dynamic_ip(stage: &Stage, process: &Process) -> bool {
+    let Some(sentinel) = &process.startup.sentinel else { return false };
+    let keeps_state = process.state_file().is_some_and(|file| {
+        !file.is_replaced && process.container.storage(&file.path) != Storage::Memory
+    });
+
+    let masters = sentinel.monitors.iter().map(|monitor| monitor.address.host.clone());
+    let groups = stage.groups.iter().filter(|group| group.members.contains(&process));
+    let replicas = groups.flat_map(|group| &group.members).filter_map(|member| {
+        let is_local = is_loopback(&member.startup.master.as_ref()?.host);
+        Some(stage.routes.announced(member, Service::Client, is_local).host)
+    });
+
+    let network = &stage.routes.network;
+    let is_saved_as_ip =
+        |host: &String| !sentinel.announces_names || host.parse::<Ipv4Addr>().is_ok();
+    let is_dynamic = |host: String| {
+        network.resolve(Some(process.index), &host).is_ok_and(|target| {
+            !target.is_loopback
+                && target.place != Place::Host
+                && network.fixed_ip(target.place).is_none()
+        })
+    };
+    keeps_state && masters.chain(replicas).filter(is_saved_as_ip).any(is_dynamic)
 }
 
 fn check_sharing(stage: &Stage, process: &Process) -> Attempt {

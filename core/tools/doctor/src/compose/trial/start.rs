@@ -8,7 +8,7 @@ use super::routes::may_be_partial;
 use super::settings::{self, Acceptance, PROTECTED_BUS_SINCE};
 use super::{Attempt, Doubt, Failure, Obstacle, Reason, Setback, all};
 use crate::compose::deployment::{
-    Container, Family, Gap, Image, Mount, Origin, Ports, Server, Storage, Unread,
+    ConfigFile, Container, Family, Gap, Image, Mount, Origin, Ports, Server, Storage, Unread,
 };
 use crate::paste::{Quote, is_among};
 
@@ -118,6 +118,13 @@ impl Process<'_> {
     pub fn lasting(&self, path: &str) -> Option<Storage> {
         let storage = self.container.storage(path);
         matches!(storage, Storage::Bind(_) | Storage::Volume(_)).then_some(storage)
+    }
+
+    /// The file in which a Sentinel saves its state. It cannot replace a file that is mounted by
+    /// itself, and so saves nothing there.
+    pub fn state_file(&self) -> Option<&ConfigFile> {
+        let file = self.server.config_file.as_ref()?;
+        self.mount(&file.path).is_none_or(|mount| mount.target != file.path).then_some(file)
     }
 
     pub fn mount(&self, path: &str) -> Option<&Mount> {

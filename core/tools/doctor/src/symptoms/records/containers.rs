@@ -130,6 +130,16 @@ records! {
             "After a restart of all containers, the cluster stays down if they get new addresses.");
     }
 
+    SENTINELS_NEED_SAME_ADDRESSES {
+        problem sentence!("problem-sentinels-need-same-addresses",
+            "The Sentinels save the IP addresses of the servers. After a restart, they can lose \
+             their master if the servers get new addresses.");
+        advice FIXED_OR_NAMED: sentence!("advice-fixed-or-named",
+            "Give each server a fixed address. If all clients are containers, names work too: set \
+             sentinel announce-hostnames yes, and give each server its own name as \
+             replica-announce-ip.");
+    }
+
     RESTART_LOSES {
         problem sentence!("problem-restart-loses", "A restart of all containers can lose data.");
         cause NO_VOLUME: sentence!("cause-no-volume",
