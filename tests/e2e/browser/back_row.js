@@ -27,6 +27,9 @@ window.backRowFaults = () => {
   if (slide?.matches(".with-picture") && slide.scrollHeight > slide.clientHeight + 1) {
     report("the text below the picture is cut off");
   }
+  if (slide?.querySelector(".live-sentence")?.getBoundingClientRect().bottom > innerHeight) {
+    report("the sentence below the figure is cut off");
+  }
 
   if (innerWidth === 1280) {
     // A listing may be smaller.
