@@ -124,7 +124,7 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
     }
     let mut measures = Vec::new();
-    let mut has_browser = Some(());
+    let mut incomplete = Vec::new();
     for part in PARTS {
         if !parts.is_empty() && !parts.iter().any(|wanted| wanted == part) {
             continue;
@@ -147,9 +147,19 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
             "studies" => measures.extend(studies::measure().await?),
             "why" => measures.extend(why::measure().await),
             "worker" => measures.extend(worker::measure().await),
-            "shop" => has_browser = shop::measure().await.map(|found| measures.extend(found)),
-            "front" => has_browser = front::measure().await.map(|found| measures.extend(found)),
-            "page" => has_browser = measure_page(&mut measures).await?,
+            "shop" => match shop::measure().await {
+                Some(found) => measures.extend(found),
+                None => incomplete.push(part),
+            },
+            "front" => match front::measure().await {
+                Some(found) => measures.extend(found),
+                None => incomplete.push(part),
+            },
+            "page" => {
+                if measure_page(&mut measures).await?.is_none() {
+                    incomplete.push(part);
+                }
+            }
             _ => println!("It needs a system like Linux."),
         }
     }
@@ -157,10 +167,12 @@ pub async fn run(parts: &[String]) -> io::Result<()> {
         [] => report(&measures)?,
         _ => print_table(&measures),
     }
-    match has_browser {
-        Some(()) => Ok(()),
-        None => Err(io::Error::other("the page could not be measured: .ci/setup test; make site")),
+
+    if incomplete.is_empty() {
+        return Ok(());
     }
+    let names = incomplete.join(", ");
+    Err(io::Error::other(format!("could not measure {names}: run .ci/setup test; make site")))
 }
 
 /// Appends the browser benchmarks to `measures`; `None` if no browser is available.

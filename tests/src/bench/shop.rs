@@ -79,22 +79,36 @@ const WATCH_AGAIN: &str = "
     })();
     return true;";
 
-/// The frame rate of a design beside Redis, each with its shop.
-async fn measure_experiment(server: &CliServer) -> Option<Measurement> {
-    let mut twin = Twin::of_lesson("is-it-really-dead");
-    let beside_redis = |block: &Block| block.moment().is_some_and(|moment| moment.shows_redis);
-    let look = twin.lesson().blocks.iter().position(beside_redis)?;
+/// The chapter whose experiment is measured.
+const CHAPTER: &str = "both-sides-keep-selling";
+
+/// The index of the first block that shows a design beside Redis.
+fn look_beside_redis(twin: &Twin) -> Option<usize> {
+    let shows_redis = |block: &Block| block.moment().is_some_and(|moment| moment.shows_redis);
+    twin.lesson().blocks.iter().position(shows_redis)
+}
+
+/// Returns a link to that block of the chapter.
+fn beside_redis() -> String {
+    let mut twin = Twin::of_lesson(CHAPTER);
+    let look = look_beside_redis(&twin).expect("the chapter has a `look` with `beside: redis`");
+
     twin.play_until(|shown| shown.lesson.block > look);
     twin.request(RequestKind::Level(LevelRequest::Revisit(Some(look))));
     twin.request(RequestKind::CatchUp);
+    twin.link()
+}
 
-    let (browser, url) = (Browser::start().await?, format!("{}#{}", server.url, twin.link()));
+/// The frame rate of a design beside Redis, each with its shop; `None` if no browser is available.
+async fn measure_experiment(server: &CliServer) -> Option<Measurement> {
+    let (browser, url) = (Browser::start().await?, format!("{}#{}", server.url, beside_redis()));
     let page = browser.open(&url, Screen::DESKTOP, Theme::Light).await;
     page.find("#redis-stage .shop").await;
     page.evaluate(WATCH_AGAIN).await;
     tokio::time::sleep(std::time::Duration::from_secs(12)).await;
 
-    let rate = page.wait_for_value("return window.rate;").await.as_f64()?.round();
+    let rate = page.wait_for_value("return window.rate;").await;
+    let rate = rate.as_f64().expect("the experiment was played").round();
     Some(Measurement::new("two clusters: frames a second", rate, "1/s", Goal::AtLeast(60.0)))
 }
 
@@ -120,4 +134,15 @@ fn prepared(id: &str) -> Option<String> {
         twin.request(RequestKind::CatchUp);
     }
     Some(twin.link())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// CI runs no benchmark, so this is where a rewritten chapter shows that it no longer fits.
+    #[test]
+    fn the_course_has_the_moment_that_is_measured() {
+        assert!(look_beside_redis(&Twin::of_lesson(CHAPTER)).is_some());
+    }
 }
