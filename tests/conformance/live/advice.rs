@@ -116,6 +116,49 @@ fn the_remedy_of_why_for_a_stale_node_keeps_the_keys_of_the_new_cluster() {
     parallel::map(&[(); RUNS], CONCURRENCY, |()| follow(Version::Redis7, &script));
 }
 
+/// The node opens the slot at its start. To finish that "move" would revive the deleted key.
+#[test]
+fn no_repair_revives_a_key_from_a_snapshot_that_is_older_than_a_move() {
+    let mut session = Session::new(Setup::default().with_setting("appendonly", "no").unwrap());
+    let trouble = "> MSET {k2}:deleted old {k2}:kept old\n7000> SAVE\n\
+        $ redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from <id 7000> \
+        --cluster-to <id 7001> --cluster-slots 450 --cluster-yes\n\
+        > DEL {k2}:deleted\n$ kill 7000\n$ restart 7000\n$ run 5s";
+    trouble.lines().for_each(|line| _ = session.execute(line).unwrap());
+    let found = hashslot_diagnosis::report::diagnose(&session, Port::new(7000).unwrap()).unwrap();
+    let steps = found.finding.unwrap().remedies.remove(0).steps;
+    let remedy = Vec::from_iter(steps.iter().filter_map(|it| it.strip_prefix("7000> "))).join("\n");
+
+    let script = format!(
+        r#"for port in {{7000..7002}}; do node $port; done
+        redis-cli --cluster create 127.0.0.1:{{7000..7002}} --cluster-yes
+        fill '{{other}}' 100
+        redis-cli -e -p 7000 MSET '{{k2}}:deleted' old '{{k2}}:kept' old
+        redis-cli -e -p 7000 SAVE
+        redis-cli --cluster reshard 127.0.0.1:7000 --cluster-from $(id_of 7000) \
+            --cluster-to $(id_of 7001) --cluster-slots 450 --cluster-yes
+        redis-cli -e -p 7001 DEL '{{k2}}:deleted'
+        crash 7000
+        start 7000
+        await "redis-cli -p 7000 CLUSTER INFO | grep state:ok"
+        is_intact() {{
+            [ "$(redis-cli -c -p 7002 EXISTS '{{k2}}:deleted')" = 0 ]
+            [ "$(redis-cli -c -p 7002 GET '{{k2}}:kept')" = old ]
+            has_all '{{other}}' 100
+        }}
+
+        "$HASHSLOT" doctor 127.0.0.1:7000 --json | python3 -c 'import json, sys
+print(*json.load(sys.stdin)["findings"][0]["repair"]["commands"], sep="\n")' | sh | tee "$NODES/log"
+        grep -q 'may have old copies' "$NODES/log"
+        is_intact
+
+        echo '{remedy}' | redis-cli -p 7000
+        redis-cli --cluster check 127.0.0.1:7000 --cluster-search-multiple-owners
+        is_intact"#
+    );
+    parallel::map(&[(); RUNS], CONCURRENCY, |()| follow(Version::Redis7, &script));
+}
+
 /// Most keys have moved, and the target has an old copy of one that has not. Here `fix` loses keys.
 #[test]
 fn an_interrupted_move_is_finished_by_hand_with_every_live_value() {

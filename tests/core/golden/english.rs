@@ -25,12 +25,13 @@ use hashslot_view::{Names, sentence_of};
 use crate::pseudo::Vocabulary;
 
 /// The sentences that only the tables of a real cluster produce. The doctor's tests cover them.
-const ONLY_IN_PASTES: [&str; 16] = [
+const ONLY_IN_PASTES: [&str; 17] = [
     "action-cover",
     "advice-both-ends",
     "advice-create",
     "advice-fix",
     "advice-forget",
+    "advice-one-sided",
     "advice-handshake",
     "advice-loopback-listed",
     "advice-move-first",

@@ -65,7 +65,7 @@ impl Advice {
             Advice::StableAddresses => sentence!(
                 "advice-addresses",
                 "Give each node an address that survives a restart, or restart only one node at a \
-                 time."
+                 time. A replica whose link stays down after the repair needs CLUSTER REPLICATE."
             ),
             Advice::ResetSentinels => sentence!(
                 "advice-sentinel-reset",

@@ -60,6 +60,9 @@ fn refine(mut own: Finding, context: Context) -> Finding {
         }
         own.problem = takeover;
     }
+    if let Problem::SlotOpen(open) = &mut own.problem {
+        open.find_origin(context);
+    }
     if let Some(found) = sentinel::unknown_replicas(&own, context) {
         own.outlook = blocked(found, context);
     }

@@ -7,6 +7,7 @@ use hashslot_view::Names;
 
 use crate::detect::{self, Detected};
 use crate::evidence::Context;
+use crate::evidence::old_copies::OldCopies;
 use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::obstacle::Explained;
@@ -98,6 +99,7 @@ pub(crate) fn explain(
     past: &Past,
     budget: &mut Budget,
 ) -> Finding {
+    let cluster = &cluster.clone().with_old_copies(OldCopies::find(cluster, past));
     let problem = &detected.problem;
     let causes = causes_of(problem, cluster, past);
     let forecast = trial::forecast(cluster.world, detected, budget);

@@ -37,11 +37,10 @@ pub fn key_count(keys: usize) -> Message {
     plural!(keys, "{count} key", "{count} keys")
 }
 
-/// The number of keys that `member` had before the event at `position`, and that no master had
-/// after it; `None` if there are none.
+/// The number of keys that `member` had before the event at `position`, and that no master has
+/// got back; `None` if there are none.
 pub fn at_event(member: Member, position: usize, past: &Past) -> Option<usize> {
-    let before = past.world_before(position)?;
-    let after = past.world_at(past.trace().get(position)?.at)?;
+    let (before, after) = past.worlds_around(position)?;
     let had = before.node(member.port)?.keyspace();
     let mut lost = lost_keys(had, &Cluster::around(&after, member.port)?, Compare::Names);
 
@@ -50,6 +49,15 @@ pub fn at_event(member: Member, position: usize, past: &Past) -> Option<usize> {
         node.own_slots().contains(slot_of_key(key)) && node.keyspace().get_stored(key).is_some()
     };
     lost.retain(|key| !after.servers().any(|(.., it)| it.is_running() && serves(&it.node, key)));
+
+    // A replica that had a key then can have been promoted since.
+    let is_rescued = |key: &Bytes| {
+        past.session.world().servers().any(|(_, port, now)| {
+            let then = after.node(port).and_then(|node| node.keyspace().get_stored(key));
+            now.is_running() && serves(&now.node, key) && then.is_some()
+        })
+    };
+    lost.retain(|key| !is_rescued(key));
     Some(lost.len()).filter(|&count| count > 0)
 }
 
@@ -64,7 +72,8 @@ pub fn of_repair(before: &Cluster, after: &Cluster) -> Loss {
     };
     for member in before.everyone().filter(|&node| is_member(node) || is_replica(node)) {
         let Some(compare) = comparison(before, member, after) else { continue };
-        let lost = lost_keys(&data_of(before, member), after, compare);
+        let mut lost = lost_keys(&data_of(before, member), after, compare);
+        lost.retain(|key| !before.old_copies.contains(member.port, key));
         holders.extend((!lost.is_empty()).then_some(member.port));
         keys.extend(lost);
     }

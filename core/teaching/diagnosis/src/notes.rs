@@ -19,6 +19,7 @@ use crate::evidence::Context;
 use crate::evidence::past::Past;
 use crate::evidence::world::Member;
 use crate::finding::Outlook;
+use crate::obstacle::addresses;
 use crate::{Obstacle, Problem, Severity};
 
 /// The notes for the asked node. A fault matters more than the history of a role.
@@ -36,6 +37,7 @@ pub fn of(answer: &Answer, context: Context) -> Vec<Sentence> {
     let mut notes = Vec::from_iter(unreachable_peers(answer));
     notes.extend(full_coverage(answer, context));
     notes.extend(history);
+    notes.extend(fault.is_none().then(|| own_address(context)).flatten());
     notes
 }
 
@@ -65,6 +67,27 @@ fn unreachable_peers(answer: &Answer) -> Option<Sentence> {
         )),
         _ => None,
     }
+}
+
+/// Names the rule by which a node that has moved still lists itself at its old address.
+fn own_address(Context { cluster, subject, past }: Context) -> Option<Sentence> {
+    let node = subject.node();
+    let listed = node.peer_view(node.id()).filter(|_| subject.is_running())?.addr;
+    let is_outdated = past.at(subject).move_of(subject.actor).is_some()
+        && node.config().announce_ip.is_empty()
+        && !listed.ip.is_unspecified()
+        && !addresses::leads_to(cluster, listed, Service::Client, subject);
+    is_outdated.then(|| {
+        sentence!(
+            "note-own-address",
+            "{node} still lists itself at {old}, so clients that ask it for the slots get that \
+             address. It learns the new one when another node sends CLUSTER MEET {ip} {port}.",
+            node = subject.port,
+            old = endpoint_of(listed).to_string(),
+            ip = subject.addr.ip.to_string(),
+            port = subject.addr.port.to_string()
+        )
+    })
 }
 
 /// Names the setting behind a CLUSTERDOWN for a key whose own master worked.

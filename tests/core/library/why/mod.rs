@@ -5,6 +5,7 @@ mod designs;
 mod events;
 mod losses;
 mod manager;
+mod old_copies;
 mod outlook;
 mod rules;
 mod safety;

@@ -7,7 +7,7 @@ use bytes::Bytes;
 use hashslot_base::{SimRng, Slot, slot_of_key};
 use hashslot_core_tests::random_steps::pick;
 use hashslot_core_tests::seeds;
-use hashslot_node::Node;
+use hashslot_node::{Node, Version};
 use hashslot_sim::step::{Port, Step};
 use hashslot_sim::{Level, Setup, Trace, World};
 
@@ -284,4 +284,65 @@ fn a_passing_disagreement_is_not_said_to_last() {
     let run = Run::of(Setup { seed: 7, masters: 5, ..Setup::default() }).play(rebalance);
     let answer = run.says(7000, &["rebalance failed"]).lines().join("\n");
     assert!(!answer.contains("does not heal"), "{answer}");
+}
+
+#[test]
+fn keys_that_a_replica_has_brought_back_later_need_no_backup() {
+    let setup = setup(3, 1).with_setting("appendonly", "no").unwrap();
+    let run = Run::of(setup).play(
+        "> SET user:1 alice
+         $ run 1s
+         $ kill 7001
+         $ restart 7001 without nodes.conf
+         7004> CLUSTER FAILOVER TAKEOVER
+         7001> CLUSTER MEET 127.0.0.1 7000
+         $ run 6s",
+    );
+    let answer = run.why(7001).lines().join("\n");
+    assert!(!answer.contains("backup"), "{answer}");
+    run.prints("> GET user:1", "alice");
+}
+
+#[test]
+fn a_node_that_returns_during_its_ban_is_not_blamed_on_the_end_of_the_ban() {
+    let forget = [7000, 7001, 7002, 7003, 7004].map(|at| format!("{at}> CLUSTER FORGET <id 7005>"));
+    let run = Run::of(setup(3, 1).with_version(Version::Valkey9)).play(&forget.join("\n"));
+    run.play("$ run until 7000 knows 7005")
+        .says(7000, &["knows 7005 again", "has introduced itself"]);
+}
+
+#[test]
+fn a_node_that_lists_its_old_address_says_so_until_it_is_met() {
+    let run = Run::cluster().play("$ kill 7001\n$ restart 7001 at 10.0.0.9\n$ run 10s");
+    run.says(7001, &["still lists itself at 127.0.0.1:7001", "CLUSTER MEET 10.0.0.9 7001"]);
+
+    let met = run.play("7000> CLUSTER MEET 10.0.0.9 7001\n$ run 3s");
+    assert!(!met.why(7001).lines().join("\n").contains("still lists"));
+}
+
+#[test]
+fn a_replica_that_connects_to_the_old_address_of_its_master_has_a_remedy() {
+    let each = |line: fn(u16) -> String| Vec::from_iter((7000..7006).map(line)).join("\n");
+    let mut mended = 0;
+    for seed in 1..=3 {
+        let mut run = Run::of(Setup { seed, ..Setup::default() })
+            .play("$ run 2s")
+            .play(&each(|node| format!("$ kill {node}")))
+            .play(&each(|node| format!("$ restart {node} at 10.0.0.{}", node - 6900)))
+            .play("$ run 15s")
+            .play(&each(|node| format!("7000> CLUSTER MEET 10.0.0.{} {node}", node - 6900)))
+            .play("$ run 30s");
+
+        for replica in 7000..7006 {
+            let own = node(run.0.world(), replica);
+            if own.is_master() || own.replication().is_connected() {
+                continue;
+            }
+            let answer = run.says(replica, &["still tries to copy from", "CLUSTER REPLICATE"]);
+            run = run.play(&answer.finding.unwrap().remedies[0].steps.join("\n"));
+            assert!(node(run.0.world(), replica).replication().is_connected());
+            mended += 1;
+        }
+    }
+    assert!(mended > 0);
 }

@@ -6,6 +6,7 @@
 mod operation;
 mod text;
 
+use bytes::Bytes;
 use hashslot_base::{NodeId, Slot, SlotSet};
 use hashslot_message::Sentence;
 use hashslot_node::{Service, Version};
@@ -89,6 +90,8 @@ pub enum NodeAction {
     Assign { slots: SlotSet, bound: SlotSet },
     /// Sends CLUSTER SETSLOT STABLE.
     CloseSlot(Slot),
+    /// Deletes the old copies in each of these importing slots, closes them, and saves a snapshot.
+    DropCopies(Vec<(Slot, Vec<Bytes>)>),
     /// Sends REPLICAOF NO ONE.
     Promote,
     /// Sends SENTINEL FAILOVER for the master of this name.

@@ -30,6 +30,8 @@ pub enum Operation {
     Manage { subcommand: &'static str, via: Peer, words: Vec<Word> },
     /// `redis-cli --cluster fix`, with `yes` as the answer to its questions.
     Fix { via: Peer, gives_up_masters: bool },
+    /// Marks the slot of a move as migrating at its source.
+    Resume(SlotMove),
     /// MIGRATE for the keys that are left in the slot of a move.
     MoveKeys(SlotMove),
     /// Makes the target of a move the owner of the slot, once the source has no keys left.
@@ -85,6 +87,15 @@ impl Operation {
         Operation::send(source, &head, keys.into_iter().map(Word::Literal))
     }
 
+    /// Deletes `keys`, which are all in one slot that `node` imports.
+    pub(crate) fn delete_imported(node: Port, keys: &[Bytes]) -> Vec<Operation> {
+        let delete = |batch: &[Bytes]| {
+            let keys = batch.iter().cloned().map(Word::Literal);
+            [Operation::send(node, &["ASKING"], []), Operation::send(node, &["DEL"], keys)]
+        };
+        keys.chunks(migration::BATCH_KEYS_MAX).flat_map(delete).collect()
+    }
+
     /// Whether the operation only lets time pass.
     pub fn is_wait(&self) -> bool {
         matches!(self, Operation::Step(step) if step.only_waits())
@@ -105,6 +116,9 @@ impl Operation {
                 let mut call = fix_call(*via, *gives_up_masters);
                 call.input = Some("yes\nyes\nyes".to_owned());
                 Step::RedisCli(call)
+            }
+            Operation::Resume(SlotMove { slot, source, target, .. }) => {
+                Operation::set_slot(*source, *slot, "MIGRATING", target.port).step()
             }
             Operation::MoveKeys(SlotMove { source, target, sample_key, .. }) => {
                 let keys = [sample_key.clone().into()];
@@ -247,6 +261,15 @@ impl NodeAction {
             }
             NodeAction::CloseSlot(slot) => {
                 send(&["CLUSTER", "SETSLOT", &slot.to_string(), "STABLE"])
+            }
+            NodeAction::DropCopies(slots) => {
+                // A node that has just started refuses DEL, but would accept SETSLOT.
+                let mut operations = step(run_until(Condition::ClusterOk(node)));
+                for (slot, keys) in slots {
+                    operations.extend(Operation::delete_imported(node, keys));
+                    operations.extend(NodeAction::CloseSlot(*slot).operations(node));
+                }
+                [operations, NodeAction::Save.operations(node)].concat()
             }
             NodeAction::Promote => send(&["REPLICAOF", "NO", "ONE"]),
             NodeAction::SentinelFailover(name) => send(&["SENTINEL", "FAILOVER", name]),

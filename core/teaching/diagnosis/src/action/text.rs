@@ -151,6 +151,12 @@ impl NodeAction {
             NodeAction::CloseSlot(_) => {
                 sentence!("action-close-slot", "Close the open slots of {node}.", node)
             }
+            NodeAction::DropCopies(_) => sentence!(
+                "action-drop-copies",
+                "Delete the old copies that {node} has loaded, close their slots, and save. Do not \
+                 move them, and do not use redis-cli --cluster fix: deleted keys would come back.",
+                node
+            ),
             NodeAction::Promote => sentence!(
                 "action-promote",
                 "Make {node} a master yourself. The Sentinels accept it in their next attempt.",

@@ -91,7 +91,7 @@ pub fn explain(answer: &Answer, context: Context) -> Option<Explanation> {
     let reason = case.reason()?;
 
     let world = cluster.world;
-    let mut search = Search::new(past);
+    let mut search = Search::new(cluster, past);
     let (retry, left_open) = (command.resumed(&failure, world), failure.slot_left_open(world));
     let ending = match failure.check {
         // The retry does not ask, so its success would not show that the cause is gone.
@@ -162,13 +162,13 @@ fn new_obstacle(command: &Command, failure: &Failure, context: Context) -> Optio
 
 /// The tried steps that make a cluster of the empty nodes; `None` if they do not work.
 pub fn creation(Context { cluster, past, .. }: Context) -> Option<Remedy> {
-    Search::new(past).verify(cluster.world, fix::create(cluster)?)
+    Search::new(cluster, past).verify(cluster.world, fix::create(cluster)?)
 }
 
 /// The tried steps that divide the slots without an owner among the masters.
 pub fn assignment(Context { cluster, subject, past }: Context) -> Option<Remedy> {
     let check = Command::check(subject.as_peer());
-    Search::new(past).reach(cluster.world, fix::divide_slots(cluster), &check)
+    Search::new(cluster, past).reach(cluster.world, fix::divide_slots(cluster), &check)
 }
 
 /// The time that a cluster needs to detect a failure and to replace a master.

@@ -21,7 +21,9 @@ use super::fix::{Correction, Fix, SHORT_WAIT, Then};
 use super::line::Command;
 use super::settling_time;
 use crate::action::Operation;
+use crate::evidence::old_copies::OldCopies;
 use crate::evidence::past::Past;
+use crate::evidence::world::Cluster;
 use crate::planner::{Plan, Remedy, Round};
 use crate::{Action, Loss};
 
@@ -34,6 +36,7 @@ const SLICE: SimDuration = SimDuration::from_millis(250);
 
 pub struct Search<'a> {
     past: &'a Past<'a>,
+    old_copies: OldCopies,
     budget: EventBudget,
 }
 
@@ -63,8 +66,9 @@ fn last_round(command: &Command, unchanged: Correction) -> Round {
 }
 
 impl<'a> Search<'a> {
-    pub fn new(past: &'a Past<'a>) -> Search<'a> {
-        Search { past, budget: EventBudget::new(EVENTS_MAX) }
+    pub fn new(cluster: &Cluster, past: &'a Past<'a>) -> Search<'a> {
+        let old_copies = OldCopies::find(cluster, past);
+        Search { past, old_copies, budget: EventBudget::new(EVENTS_MAX) }
     }
 
     /// Finds the steps after which `command`, which fails in `world`, has reached its goal.
@@ -109,7 +113,8 @@ impl<'a> Search<'a> {
         failure: &Failure,
         depth: usize,
     ) -> Option<Proven> {
-        let cluster = case::cluster_of(command, failure, world)?;
+        let cluster =
+            case::cluster_of(command, failure, world)?.with_old_copies(self.old_copies.clone());
         let fixes = Case::new(&cluster, self.past, command, failure).reason()?.fixes;
         let mut best: Option<Proven> = None;
         for fix in fixes {
@@ -221,7 +226,7 @@ impl<'a> Search<'a> {
         // budget ends first, the keys are counted at that point.
         let settled = end.now() + settling_time(&end);
         self.budget.run(&mut end, settled);
-        Proven { rounds, loss: loss_between(start, &end) }
+        Proven { rounds, loss: loss_between(start, &end, &self.old_copies) }
     }
 }
 
@@ -245,7 +250,7 @@ impl From<Proven> for Remedy {
 ///
 /// Unlike [`crate::loss::of_repair`], this does not expect a healthy cluster at the end. The remedy
 /// of a command leaves unrelated faults as they are, and is not to blame for them.
-fn loss_between(start: &World, end: &World) -> Loss {
+fn loss_between(start: &World, end: &World, old_copies: &OldCopies) -> Loss {
     let (mut stored, mut served) = (BTreeSet::new(), BTreeSet::new());
     for (.., server) in end.servers() {
         for (key, is_served) in keys_of(server, end) {
@@ -269,6 +274,7 @@ fn loss_between(start: &World, end: &World) -> Loss {
         let mut own: Vec<Bytes> =
             keys_of(server, start).into_iter().filter(is_lost).map(|it| it.0).collect();
         own.extend(overwritten(server, start, end));
+        own.retain(|key| !old_copies.contains(port, key));
         holders.extend((!own.is_empty()).then_some(port));
         lost.extend(own);
     }

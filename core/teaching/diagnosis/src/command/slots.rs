@@ -13,12 +13,14 @@ use super::case::{Case, Reason};
 use super::fix::{self, Correction, Fix};
 use super::members::last_write;
 use crate::action::NodeAction;
+use crate::evidence::old_copies::is_opened_at_start;
 use crate::evidence::world::Absence;
 use crate::evidence::world::Member;
 use crate::evidence::{Context, Observation};
 use crate::obstacle::barrier::{self, Traffic};
 use crate::planner::migration;
 use crate::problem::master_lost;
+use crate::problem::slot_open::opening_of;
 use crate::sorting::Arrange;
 use crate::{Problem, Wording, cause, detect};
 
@@ -66,7 +68,8 @@ impl<'a> Case<'a> {
     fn missing_master(self, observer: Member<'a>) -> Option<Reason> {
         let seen = Observation::new(self.cluster, observer);
         let lost = master_lost::by_urgency(&seen).into_iter().next()?;
-        let (node, slots) = (lost.port, lost.slots.clone());
+        let node = lost.port;
+        let slots = lost.slots.clone();
         let reason = match lost.absence {
             Absence::NewId => message!(
                 "{node} runs, but with a new id. Its old id still owns {slots}, and no node \
@@ -215,16 +218,22 @@ impl<'a> Case<'a> {
     /// Says where `slot` is open, and since which steps.
     fn marked(self, slot: Slot) -> Reason {
         let marks = self.marks(slot);
-        let is_opening = |fact: &Fact| {
-            matches!(fact, Fact::SlotMigrating { slot: of, .. }
-                | Fact::SlotImporting { slot: of, .. } if *of == slot)
+        let openings = marks.iter().map(|&(member, _)| opening_of(slot, member, self.past));
+        let openings: Vec<usize> = openings.flatten().collect();
+        let is_at_start = |&at: &usize| self.past.fact_at(at).is_some_and(is_opened_at_start);
+
+        let node = Arg::nodes(marks.iter().map(|(member, _)| member.port));
+        let reason = match !openings.is_empty() && openings.iter().all(is_at_start) {
+            true => message!(
+                "Slot {slot} was open at {node}, which had started with keys of it.",
+                slot,
+                node
+            ),
+            false => {
+                message!("Slot {slot} was open at {node}: its move was not finished.", slot, node)
+            }
         };
-        Reason::new(message!(
-            "Slot {slot} was open at {node}: its move was not finished.",
-            slot,
-            node = Arg::nodes(marks.iter().map(|(member, _)| member.port))
-        ))
-        .because(marks.iter().flat_map(|&(member, _)| self.past.fact(member, is_opening)))
+        Reason::new(reason).because(openings.iter().flat_map(|&at| self.past.with_root(Some(at))))
     }
 
     pub fn open_slot(self, slot: Slot) -> Reason {

@@ -3,9 +3,10 @@
 //! | evidence | from a world | from a paste |
 //! |---|---|---|
 //! | [`NodeTable`]: one node's view of the cluster | yes | yes |
-//! | `world`, `past`: processes, network, keys and the trace | yes | no |
+//! | `world`, `past`, `old_copies`: processes, network, keys and the trace | yes | no |
 //! | [`Roster`]: all pasted tables together, with hosts and handshakes | no | yes |
 
+pub(crate) mod old_copies;
 pub(crate) mod past;
 mod roster;
 mod table;

@@ -109,6 +109,11 @@ impl<'a> Past<'a> {
         self.world_at(Time::from_micros(at.micros().checked_sub(1)?))
     }
 
+    /// The worlds just before and just after the instant of the event at `position`.
+    pub fn worlds_around(&self, position: usize) -> Option<(World, World)> {
+        Some((self.world_before(position)?, self.world_at(self.trace().get(position)?.at)?))
+    }
+
     /// Replays the world up to `time`; `None` if that part of the history was discarded.
     pub fn world_at(&self, time: Time) -> Option<World> {
         let mut found = None;

@@ -65,6 +65,8 @@ pub struct SlotMove {
     pub target: Peer,
     /// The target's view of the slot.
     pub stage: MoveStage,
+    /// Whether only the target is known to have the slot open, so that its keys can be old copies.
+    pub is_one_sided: bool,
     /// The key that is left at the source in the simulated cluster.
     pub sample_key: String,
 }

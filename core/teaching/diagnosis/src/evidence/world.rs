@@ -12,6 +12,7 @@ use hashslot_sim::actor::{Process, Server};
 use hashslot_sim::step::Port;
 
 use super::Peer;
+use super::old_copies::OldCopies;
 
 /// A simulated node, with its identifiers, address and process state.
 #[derive(Clone, Copy)]
@@ -39,8 +40,11 @@ pub enum Absence {
 }
 
 /// A node's cluster; or all servers and Sentinels, for a node outside cluster mode.
+#[derive(Clone)]
 pub struct Cluster<'a> {
     pub world: &'a World,
+    /// Empty unless set with [`Self::with_old_copies`], because only the history shows them.
+    pub old_copies: OldCopies,
     members: Vec<Member<'a>>,
     by_port: BTreeMap<Port, Member<'a>>,
     /// All nodes of the world by their current and former ids.
@@ -122,13 +126,18 @@ impl<'a> Cluster<'a> {
         let ids = world.node_ids().filter_map(|(actor, id)| Some((id, *by_actor.get(&actor)?)));
         let by_id = ids.chain(all().map(|node| (node.node().known_as(), node))).collect();
         let by_port = all().map(|node| (node.port, node)).collect();
-        let mut cluster = Cluster { world, members: Vec::new(), by_port, by_id };
+        let old_copies = OldCopies::default();
+        let mut cluster = Cluster { world, old_copies, members: Vec::new(), by_port, by_id };
         let first = cluster.member(port)?;
         cluster.members = match first.node().is_standalone() {
             true => all().filter(|node| node.node().is_standalone()).collect(),
             false => cluster.known_from(first),
         };
         Some(cluster)
+    }
+
+    pub fn with_old_copies(self, old_copies: OldCopies) -> Cluster<'a> {
+        Cluster { old_copies, ..self }
     }
 
     /// The members, by ascending port.

@@ -122,6 +122,9 @@ pub fn search(trials: &mut impl Trials, count: usize) -> Conclusion<usize> {
             None => None,
         };
         match checked {
+            // The few seeds of this check have missed the chance that the main step's has shown, so
+            // they can have missed that the removal helps only by luck.
+            Some(Check::Confirmed(None)) if !needed.is_empty() && chance.is_some() => {}
             Some(Check::Confirmed(own)) => {
                 // The chance that is reported is that of the main step.
                 if needed.is_empty() {

@@ -53,7 +53,7 @@ pub(crate) fn operations(moves: &[SlotMove]) -> Vec<Operation> {
         let (slot, source, target) = (open.slot, open.source, open.target.port);
         if !matches!(open.stage, MoveStage::Owned | MoveStage::Released) {
             operations.push(Operation::set_slot(target, slot, "IMPORTING", source));
-            operations.push(Operation::set_slot(source, slot, "MIGRATING", target));
+            operations.push(Operation::Resume(open.clone()));
         }
         if open.stage != MoveStage::Released {
             operations.push(Operation::MoveKeys(open.clone()));
@@ -64,11 +64,24 @@ pub(crate) fn operations(moves: &[SlotMove]) -> Vec<Operation> {
     operations
 }
 
-/// Completes the move of each slot that a running master has open.
+/// Completes the move of each slot that a running master has open. A slot that is open only because
+/// of old copies is emptied and closed instead.
 pub(crate) fn finish_all(cluster: &Cluster) -> Vec<Action> {
+    let masters = || cluster.running().filter(|member| member.node().is_master());
+    let marks = masters().flat_map(|master| master.node().open_slots());
+    let migrating = marks.filter(|(_, open)| matches!(open, Open::MigratingTo(_)));
+    let migrating: SlotSet = migrating.map(|(slot, _)| slot).collect();
+
+    let mut actions = Vec::new();
     let mut moves = BTreeMap::new();
-    for master in cluster.running().filter(|member| member.node().is_master()) {
+    for master in masters() {
+        let mut old = Vec::new();
         for (slot, open) in master.node().open_slots() {
+            if !migrating.contains(slot) && cluster.old_copies.fill(master, slot) {
+                old.push((slot, cluster.old_copies.in_slot(master, slot)));
+                continue;
+            }
+
             let ends = match open {
                 Open::MigratingTo(id) => cluster.holder(id).map(|to| (master.port, to.port)),
                 Open::ImportingFrom(id) => cluster.holder(id).map(|from| (from.port, master.port)),
@@ -77,9 +90,12 @@ pub(crate) fn finish_all(cluster: &Cluster) -> Vec<Action> {
                 moves.entry(slot).or_insert(ends);
             }
         }
+        actions.extend((!old.is_empty()).then(|| NodeAction::DropCopies(old).on(master.port)));
     }
+
     let finished = moves.into_iter().map(|(slot, (from, to))| finish(cluster, slot, from, to));
-    finished.flatten().collect()
+    actions.extend(finished.flatten());
+    actions
 }
 
 /// Completes the move of `slot` between the present masters of `source` and `target`.
@@ -88,7 +104,7 @@ pub(crate) fn finish(cluster: &Cluster, slot: Slot, source: Port, target: Port) 
         let member = cluster.member(port)?;
         member.node().master().map_or(Some(member), |id| cluster.current(id))
     };
-    Some(finish_between(slot, master(source)?, master(target)?))
+    Some(finish_between(cluster, slot, master(source)?, master(target)?))
 }
 
 /// The actions that finish slot imports from a failed master that a replica has replaced. A restart
@@ -114,12 +130,13 @@ pub(crate) fn release(cluster: &Cluster, subject: Member, slots: &SlotSet) -> Ve
     let (mut actions, mut owners) = (Vec::new(), Vec::new());
     for (slot, open) in subject.node().open_slots().filter(|(slot, _)| slots.contains(*slot)) {
         let has_imported = matches!(open, Open::ImportingFrom(_))
-            && !subject.node().keyspace().keys_in_slot(slot, 1).is_empty();
+            && !subject.node().keyspace().keys_in_slot(slot, 1).is_empty()
+            && !cluster.old_copies.fill(subject, slot);
         if !has_imported {
             actions.push(NodeAction::CloseSlot(slot).on(subject.port));
         } else if let Some(owner) = cluster.claimant(&[slot].into_iter().collect()) {
             owners.push(Operation::set_slot(subject.port, slot, "NODE", owner.port));
-            actions.push(finish_between(slot, owner, subject));
+            actions.push(finish_between(cluster, slot, owner, subject));
         }
     }
     // Set all owners first: the importing node refuses keys until every slot has a live owner.
@@ -130,7 +147,7 @@ pub(crate) fn release(cluster: &Cluster, subject: Member, slots: &SlotSet) -> Ve
     actions
 }
 
-fn finish_between(slot: Slot, source: Member, target: Member) -> Action {
+fn finish_between(cluster: &Cluster, slot: Slot, source: Member, target: Member) -> Action {
     let is_owner = |member: Member| member.node().own_slots().contains(slot);
     let has_mark =
         |member: Member, mark| member.node().open_slots().any(|open| open == (slot, mark));
@@ -138,6 +155,8 @@ fn finish_between(slot: Slot, source: Member, target: Member) -> Action {
     if !is_owner(target) && !has_mark(target, Open::ImportingFrom(source.node().id())) {
         operations.push(Operation::set_slot(target.port, slot, "IMPORTING", source.port));
     }
+    let old = cluster.old_copies.in_slot(target, slot);
+    operations.extend(Operation::delete_imported(target.port, &old));
     if is_owner(source) && !has_mark(source, Open::MigratingTo(target.node().id())) {
         operations.push(Operation::set_slot(source.port, slot, "MIGRATING", target.port));
     }

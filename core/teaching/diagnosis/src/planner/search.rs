@@ -211,7 +211,8 @@ impl Search<'_> {
 
     /// The repairs for what is still wrong in `world`; `None` if no problem has one.
     fn next_round(&self, world: &World) -> Option<Vec<Action>> {
-        let cluster = Cluster::around(world, self.detected.observer)?;
+        let cluster = Cluster::around(world, self.detected.observer)?
+            .with_old_copies(self.cluster.old_copies.clone());
         let repair = |problem: &Problem| {
             let actions = problem.rules().repair(&cluster, cluster.member(problem.subject())?);
             Some(actions).filter(|actions| !actions.is_empty())

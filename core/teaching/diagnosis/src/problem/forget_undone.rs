@@ -10,6 +10,7 @@ use hashslot_view::lookback::is_meet;
 use super::{Class, Problem, Rules};
 use crate::evidence::Context;
 use crate::evidence::world::{Cluster, Member};
+use crate::trial::FORGET_BAN;
 use crate::{Advice, Wording};
 
 /// `node` knows `peer` again, and the user has not asked for that.
@@ -18,6 +19,8 @@ pub struct ForgetUndone {
     pub(super) node: Port,
     peer: Port,
     pub(crate) was_reset: bool,
+    /// Whether `peer` has introduced itself while the ban lasted, which only Valkey does.
+    is_during_ban: bool,
     causes: Vec<usize>,
 }
 
@@ -45,7 +48,15 @@ pub fn in_trace(Context { cluster, subject, past }: Context) -> Option<Problem> 
 
     let learned = back.discovery_of(peer.node().id()).filter(|&learned| learned > forgotten);
     let causes = learned.into_iter().chain(past.with_root(Some(forgotten))).collect();
-    Some(ForgetUndone { node: subject.port, peer: peer.port, was_reset, causes }.into())
+    let is_during_ban = learned.is_some_and(|learned| {
+        let [began, ended] = [forgotten, learned].map(|at| past.trace().get(at).map(|it| it.at));
+        matches!(past.fact_at(learned), Some(Fact::PeerLearned { from: None, .. }))
+            && ended < began.map(|began| began + FORGET_BAN)
+    });
+    Some(
+        ForgetUndone { node: subject.port, peer: peer.port, was_reset, is_during_ban, causes }
+            .into(),
+    )
 }
 
 impl Rules for ForgetUndone {
@@ -60,6 +71,15 @@ impl Rules for ForgetUndone {
                 "{node} is back in the cluster. CLUSTER RESET made it forget the others, but they \
                  still knew it, and have met it again.",
                 node = self.node
+            );
+        }
+        if self.is_during_ban {
+            return sentence!(
+                "problem-forget-undone",
+                "{node} knows {peer} again. CLUSTER FORGET keeps out only gossip about a node. \
+                 {peer} was still running, and has introduced itself.",
+                node = self.node,
+                peer = self.peer
             );
         }
         sentence!(

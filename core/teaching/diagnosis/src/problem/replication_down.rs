@@ -1,8 +1,8 @@
 //! A replica does not receive the stream of its master.
 
-use hashslot_base::NodeId;
+use hashslot_base::{Addr, NodeId};
 use hashslot_message::{Sentence, ToArg, sentence};
-use hashslot_node::{Fact, FailedWrite, LinkPhase, Notice, Profile, Work};
+use hashslot_node::{Fact, FailedWrite, LinkPhase, Notice, Profile, Service, Work};
 use hashslot_sim::directory::endpoint_of;
 use hashslot_sim::step::{ByteSize, Port, Step, WorkStep};
 
@@ -12,7 +12,7 @@ use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
 use crate::evidence::{Context, Observation};
 use crate::obstacle::barrier::Traffic;
-use crate::obstacle::{Explained, barrier};
+use crate::obstacle::{Explained, addresses, barrier};
 use crate::trial::Later;
 use crate::{Action, Obstacle, Wording, cause};
 
@@ -137,6 +137,9 @@ impl Rules for ReplicationDown {
             Some(master) if is_too_old(subject, master) => {
                 vec![NodeAction::Upgrade(master.node().version()).on(self.node)]
             }
+            Some(master) if outdated_address(cluster, subject, master).is_some() => {
+                vec![NodeAction::Replicate(master.port).on(self.node)]
+            }
             master => Vec::from_iter(master.and_then(|master| raise_limit(cluster, master))),
         }
     }
@@ -145,8 +148,30 @@ impl Rules for ReplicationDown {
 /// Explains which fault or setting keeps the diagnosed replica from linking to `master`.
 pub fn link_obstacle(context: Context, master: Member) -> Option<Explained> {
     barrier::explain_to(context, master.port, Traffic::Replication)
+        .or_else(|| moved_master(context, master))
         .or_else(|| wrong_password(context.subject, master, context.past))
         .or_else(|| unreadable_snapshot(context.subject, master, context.past))
+}
+
+/// The address to which `replica` still connects, although its table has the master's new one.
+/// Gossip corrects only the table (`cluster.c: clusterProcessGossipSection`).
+fn outdated_address(cluster: &Cluster, replica: Member, master: Member) -> Option<Addr> {
+    let works = |addr| addresses::leads_to(cluster, addr, Service::Client, master);
+    let listed = replica.node().peer_view(master.node().id())?.addr;
+    replica.node().replication().master_addr().filter(|&used| works(listed) && !works(used))
+}
+
+fn moved_master(Context { cluster, subject, past }: Context, master: Member) -> Option<Explained> {
+    let old = outdated_address(cluster, subject, master)?;
+    let reason = sentence!(
+        "obstacle-master-moved",
+        "{node} has heard the new address of {peer} only from other nodes, so it still tries to \
+         copy from {old}.",
+        node = subject.port,
+        peer = master.port,
+        old = endpoint_of(old).to_string()
+    );
+    Some((Obstacle::Specific(reason), addresses::moves(subject, master, past)))
 }
 
 fn wrong_password(replica: Member, master: Member, past: &Past) -> Option<Explained> {

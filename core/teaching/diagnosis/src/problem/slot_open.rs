@@ -8,8 +8,9 @@ use hashslot_view::designs::Design;
 use hashslot_view::lookback::fact_of;
 
 use super::{Class, Problem, Rank, Rules, Topic};
+use crate::evidence::past::Past;
 use crate::evidence::world::{Cluster, Member};
-use crate::evidence::{Context, NodeTable, Observation, OpenMark, Roster};
+use crate::evidence::{Context, NodeTable, Observation, OpenMark, Roster, old_copies};
 use crate::obstacle::Explained;
 use crate::paste::Assessment;
 use crate::planner::migration;
@@ -29,6 +30,8 @@ pub struct SlotOpen {
     slots: SlotSet,
     /// The asked replica of the source, if it does not know of the migration.
     unaware_replica: Option<Port>,
+    /// Whether no migration has opened the slot, but a start of `node` with keys in it.
+    is_opened_at_start: bool,
 }
 
 /// Finds one problem for all open slots.
@@ -49,11 +52,34 @@ pub fn at_master(seen: &Observation) -> Option<Problem> {
     Some(SlotOpen { unaware_replica, ..open }.into())
 }
 
+/// The trace position of the event in which `member` has last opened `slot`.
+pub(crate) fn opening_of(slot: Slot, member: Member, past: &Past) -> Option<usize> {
+    past.at(member).own_fact(|fact| {
+        matches!(fact, Fact::SlotMigrating { slot: of, .. }
+            | Fact::SlotImporting { slot: of, .. } if *of == slot)
+    })
+}
+
 impl SlotOpen {
     fn of(table: &NodeTable) -> Option<SlotOpen> {
         let &OpenMark { node, slot, peer, is_importing } = table.marks.first()?;
         let slots = table.open_slots();
-        Some(SlotOpen { node, slot, peer, is_importing, slots, unaware_replica: None })
+        Some(SlotOpen {
+            node,
+            slot,
+            peer,
+            is_importing,
+            slots,
+            unaware_replica: None,
+            is_opened_at_start: false,
+        })
+    }
+
+    /// Notes what has opened the slot, which no table shows.
+    pub(crate) fn find_origin(&mut self, Context { cluster, past, .. }: Context) {
+        let opening = cluster.member(self.node).and_then(|it| opening_of(self.slot, it, past));
+        let fact = opening.and_then(|position| past.fact_at(position));
+        self.is_opened_at_start = fact.is_some_and(old_copies::is_opened_at_start);
     }
 
     /// The source and the target, if both are known.
@@ -86,6 +112,14 @@ impl Rules for SlotOpen {
             );
         }
         match self.ends() {
+            Some((source, target)) if self.is_opened_at_start => sentence!(
+                "problem-slot-open",
+                "{target} started with keys of slot {slot}, which belongs to {source}. So it has \
+                 opened the slot, as for a move.",
+                slot,
+                source,
+                target
+            ),
             Some((source, target)) => sentence!(
                 "problem-slot-open",
                 "The move of slot {slot} from {source} to {target} is not finished.",
@@ -118,12 +152,7 @@ impl Rules for SlotOpen {
 
     fn causes(&self, Context { subject, past, .. }: Context) -> Option<Vec<usize>> {
         let back = past.at(subject);
-        let opened = back.own_fact(|fact| match fact {
-            Fact::SlotMigrating { slot, .. } | Fact::SlotImporting { slot, .. } => {
-                *slot == self.slot
-            }
-            _ => false,
-        });
+        let opened = opening_of(self.slot, subject, past);
 
         // A MIGRATE that has failed since is why the move was not finished.
         let failed = back.last(|event| {
@@ -153,6 +182,18 @@ impl Rules for SlotOpen {
                  use redis-cli --cluster fix or SETSLOT STABLE: both can lose keys."
             ))
         });
+        let is_one_sided = roster.moves.iter().any(|open| open.is_one_sided);
+        let advice = advice.or(is_one_sided.then(|| {
+            Advice::Specific(sentence!(
+                "advice-one-sided",
+                "A node also opens a slot when it starts from a snapshot with keys that it has \
+                 given away. A move would then bring back deleted keys. So the commands stop if \
+                 only the importing node has the slot open, and has keys in it. If those are old \
+                 copies, delete them there with ASKING and DEL, and send CLUSTER SETSLOT STABLE. \
+                 If they are the only copies, send CLUSTER SETSLOT MIGRATING to the owner, and \
+                 run the commands again."
+            ))
+        }));
         let assessment = Assessment::new(Obstacle::MoveInterrupted, Vec::from_iter(finish));
         Assessment { nodes: Some(nodes), advice, ..assessment }
     }

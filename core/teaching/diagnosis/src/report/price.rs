@@ -6,11 +6,13 @@ use bytes::Bytes;
 use hashslot_base::{SlotSet, slot_of_key};
 use hashslot_message::{Sentence, message, plural};
 use hashslot_sim::World;
+use hashslot_sim::step::Port;
 use hashslot_store::Keyspace;
 use serde::{Deserialize, Serialize};
 
 use crate::Cause;
 use crate::evidence::Context;
+use crate::evidence::old_copies::OldCopies;
 use crate::evidence::world::Cluster;
 use crate::finding::Finding;
 use crate::loss::{self, Compare};
@@ -28,7 +30,9 @@ pub struct Price {
 /// The keys by which the remedies of one finding are measured.
 pub struct Stock {
     /// The data of each master.
-    keyspaces: Vec<Keyspace>,
+    keyspaces: Vec<(Port, Keyspace)>,
+    /// The keys among them that no client misses.
+    old_copies: OldCopies,
     /// The slots that count; all if it is empty.
     slots: SlotSet,
 }
@@ -45,7 +49,8 @@ impl Stock {
         let masters =
             world.servers().filter(|(_, port, one)| one.node.is_master() && is_member(*port));
         Stock {
-            keyspaces: masters.map(|(.., server)| server.node.keyspace().clone()).collect(),
+            keyspaces: masters.map(|(_, port, it)| (port, it.node.keyspace().clone())).collect(),
+            old_copies: OldCopies::find(cluster, past),
             slots: if is_outage { finding.problem.slots() } else { SlotSet::EMPTY },
         }
     }
@@ -53,9 +58,12 @@ impl Stock {
     /// The price of the remedy that leads to `after`; `None` if there were no keys.
     pub fn price(&self, after: &World, finding: &Finding) -> Option<Price> {
         let after = Cluster::around(after, finding.detected.as_ref()?.observer)?;
-        let counts = |key: &Bytes| self.slots.is_empty() || self.slots.contains(slot_of_key(key));
         let (mut all, mut lost) = (BTreeSet::new(), BTreeSet::new());
-        for keyspace in &self.keyspaces {
+        for (port, keyspace) in &self.keyspaces {
+            let counts = |key: &Bytes| {
+                (self.slots.is_empty() || self.slots.contains(slot_of_key(key)))
+                    && !self.old_copies.contains(*port, key)
+            };
             let lasting = keyspace.iter().filter(|(.., expiry)| expiry.is_none());
             all.extend(lasting.map(|(key, ..)| key.clone()).filter(counts));
             lost.extend(

@@ -98,6 +98,9 @@ impl Diagnosis {
         let is_safe = self.next_failure.as_ref().is_some_and(|next| next.is_risk == Some(false));
         match &self.finding {
             Some(finding) => finding.problem.clone(),
+            None if self.notes.iter().any(|note| note.key == "note-own-address") => {
+                sentence!("node-works", "Apart from that, no fault shows at this node now.")
+            }
             None if is_safe && self.experiment.is_none() && self.client_findings.is_empty() => {
                 sentence!("nothing-wrong", "Nothing is wrong here.")
             }

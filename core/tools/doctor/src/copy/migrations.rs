@@ -20,6 +20,8 @@ pub struct Migration {
     pub source: usize,
     pub target: usize,
     pub stage: MoveStage,
+    /// Whether only the target is known to have the slot open, for no reason that the paste shows.
+    pub is_one_sided: bool,
 }
 
 /// The simulated keys of an open slot. Most have migrated, which is the worst case for a repair.
@@ -74,6 +76,7 @@ pub fn of(layout: &Layout, slot: Slot) -> Option<Migration> {
             targets.extend(peer.map(master));
         }
     }
+    let has_source_mark = !sources.is_empty();
     let only = |nodes: BTreeSet<usize>| nodes.first().copied().filter(|_| nodes.len() == 1);
     let target = only(targets)?;
     sources.extend(if owner == target { named.map(master) } else { Some(owner) });
@@ -93,5 +96,6 @@ pub fn of(layout: &Layout, slot: Slot) -> Option<Migration> {
         false => MoveStage::OwnerMissed,
     };
     let are_up = layout.members[source].is_up() && layout.members[target].is_up();
-    are_up.then_some(Migration { slot, source, target, stage })
+    let is_one_sided = stage == MoveStage::Importing && !has_source_mark;
+    are_up.then_some(Migration { slot, source, target, stage, is_one_sided })
 }

@@ -156,11 +156,12 @@ fn real_node(layout: &Layout, node: usize) -> RealNode {
 }
 
 fn moves(layout: &Layout) -> Vec<SlotMove> {
-    let slot_move = |Migration { slot, source, target, stage }| SlotMove {
+    let slot_move = |Migration { slot, source, target, stage, is_one_sided }| SlotMove {
         slot,
         source: port(source),
         target: peer(layout, target),
         stage,
+        is_one_sided,
         sample_key: SampleKeys::of(slot).left,
     };
     let open = migrations::open_slots(layout);

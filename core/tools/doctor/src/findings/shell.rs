@@ -1,6 +1,6 @@
 //! Renders repair operations as POSIX shell lines. Names are untrusted, so each word is quoted.
 
-use hashslot_base::hash_tag;
+use hashslot_base::{Slot, hash_tag};
 use hashslot_diagnosis::action::{Operation, Word};
 use hashslot_diagnosis::evidence::{MoveStage, Peer, SlotMove};
 use hashslot_diagnosis::planner::migration::BATCH_KEYS_MAX;
@@ -53,6 +53,7 @@ fn line(case: &Case, operation: &Operation) -> Option<Text> {
         }
         // The doctor never advises to give up the keys of a master that may come back.
         Operation::Fix { gives_up_masters: true, .. } => return None,
+        Operation::Resume(open) => resume(case, open)?,
         Operation::MoveKeys(open) => move_keys(case, open)?,
         Operation::HandOver(open) => hand_over(case, open)?,
     }))
@@ -156,15 +157,67 @@ fn arguments(case: &Case, words: &[Word]) -> Option<Vec<String>> {
     Some(args)
 }
 
+/// The shell line that marks a slot as migrating. If only the target has the slot open, it must have
+/// no keys there: they could be old copies, to which ASK would then lead clients.
+fn resume(case: &Case, open: &SlotMove) -> Option<String> {
+    let mark = set_slot(case, open, open.source, "MIGRATING")?;
+    if !open.is_one_sided {
+        return Some(mark);
+    }
+
+    let is_empty = is_empty(case, open.target.port, open.slot)?;
+    Some(format!(
+        "{} || ({is_empty} && {mark}) \
+         || echo 'Stopped: the importing node may have old copies in slot {}.'",
+        is_migrating(case, open)?,
+        open.slot
+    ))
+}
+
+/// The start of a line that must not run if [`resume`] has stopped.
+fn if_resumed(case: &Case, open: &SlotMove) -> Option<String> {
+    Some(if open.is_one_sided {
+        format!("{} && ", is_migrating(case, open)?)
+    } else {
+        String::new()
+    })
+}
+
+/// The test whether the source of a move has marked the slot as migrating to the target.
+fn is_migrating(case: &Case, open: &SlotMove) -> Option<String> {
+    let nodes = send(case, open.source, &Word::literals(["CLUSTER", "NODES"]))?;
+    let target = member(case, open.target.port)?.process().id;
+    Some(format!("{nodes} | grep -qF '[{}->-{target}]'", open.slot))
+}
+
+/// The test whether `node` has no key of `slot` in any database.
+fn is_empty(case: &Case, node: Port, slot: Slot) -> Option<String> {
+    let node = send(case, node, &[])?;
+    // If SELECT fails, redis-cli says so only on stderr, and counts in database 0.
+    Some(format!(
+        "[ \"$({}; do {node} --no-auth-warning -n $db CLUSTER COUNTKEYSINSLOT {slot} 2>&1; done \
+         | sort -u)\" = 0 ]",
+        for_each_database(&node)
+    ))
+}
+
+/// Sends `node` CLUSTER SETSLOT with the subcommand `change` and the id of the move's target.
+fn set_slot(case: &Case, open: &SlotMove, node: Port, change: &str) -> Option<String> {
+    let words = Word::literals(["CLUSTER", "SETSLOT", &open.slot.to_string(), change]);
+    send(case, node, &[words, vec![Word::Id(open.target.port)]].concat())
+}
+
 /// The shell loop that migrates all keys of a slot. `--no-raw` quotes binary keys in the form that
 /// redis-cli parses.
-fn move_keys(case: &Case, SlotMove { slot, source, target, .. }: &SlotMove) -> Option<String> {
+fn move_keys(case: &Case, open: &SlotMove) -> Option<String> {
+    let SlotMove { slot, source, target, .. } = open;
     let (from, target) = (send(case, *source, &[])?, member(case, target.port)?);
     let host = word(Some(target.host()).filter(|host| !host.is_empty())?);
     let (port, timeout) = (client_port(target.process()), Operation::MIGRATE_TIMEOUT_MS);
+    let guard = if_resumed(case, open)?;
     let each = for_each_database(&from);
     Some(format!(
-        "{each}; do \
+        "{guard}{each}; do \
          while keys=$({from} -n $db --no-raw CLUSTER GETKEYSINSLOT {slot} {BATCH_KEYS_MAX} \
          | sed -n 's/^ *[0-9]*) //p' | tr '\\n' ' '); [ -n \"$keys\" ]; do \
          printf 'MIGRATE %s {port} \"\" %s {timeout} KEYS %s\\n' {host} $db \"$keys\" \
@@ -177,26 +230,17 @@ fn move_keys(case: &Case, SlotMove { slot, source, target, .. }: &SlotMove) -> O
 /// MIGRATING sends all new keys to the target.
 fn hand_over(case: &Case, open: &SlotMove) -> Option<String> {
     let (slot, source, target) = (open.slot, open.source, open.target.port);
-    let set_slot = |node, change| {
-        let words = Word::literals(["CLUSTER", "SETSLOT", &slot.to_string(), change]);
-        send(case, node, &[words, vec![Word::Id(target)]].concat())
-    };
     // The ownership tests: only the slot's owner serves its keys, or accepts SETSLOT MIGRATING.
     let key = str::from_utf8(hash_tag(open.sample_key.as_bytes())).ok()?;
     let exists = |node| send(case, node, &Word::literals(["EXISTS", key]));
     let is_owner = match open.stage {
         MoveStage::Owned => format!("{} | grep -qx '[01]' && ", exists(target)?),
         MoveStage::Released => format!("{} | grep -q MOVED && ", exists(source)?),
-        _ => format!("[ \"$({})\" = OK ] && ", set_slot(source, "MIGRATING")?),
+        _ => format!("[ \"$({})\" = OK ] && ", set_slot(case, open, source, "MIGRATING")?),
     };
-    let from = send(case, source, &[])?;
-    // If SELECT fails, redis-cli says so only on stderr, and counts in database 0.
-    let count = format!(
-        "{}; do {from} --no-auth-warning -n $db CLUSTER COUNTKEYSINSLOT {slot} 2>&1; done \
-         | sort -u",
-        for_each_database(&from)
-    );
-    Some(format!("{is_owner}[ \"$({count})\" = 0 ] && {}", set_slot(target, "NODE")?))
+    let guard = if_resumed(case, open)?;
+    let is_empty = is_empty(case, source, slot)?;
+    Some(format!("{guard}{is_owner}{is_empty} && {}", set_slot(case, open, target, "NODE")?))
 }
 
 fn member<'a>(case: &'a Case, node: Port) -> Option<&'a Member> {

@@ -186,6 +186,11 @@ impl Replication {
         self.master.as_ref().map(|link| link.phase)
     }
 
+    /// Returns the address to which this replica connects; `None` if it is not replicating.
+    pub fn master_addr(&self) -> Option<Addr> {
+        self.master.as_ref().map(|link| link.addr)
+    }
+
     /// Whether this replica's last attempt to connect ended because its login was refused.
     pub fn is_login_refused(&self) -> bool {
         self.master.as_ref().is_some_and(|link| link.is_login_refused)

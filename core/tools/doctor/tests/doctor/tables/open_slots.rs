@@ -184,3 +184,16 @@ fn the_owner_changes_only_if_every_database_is_known_to_be_empty() {
         }
     }
 }
+
+/// Such a table can also be that of a node that has loaded old copies from a snapshot.
+#[test]
+fn each_step_of_a_move_that_only_the_target_shows_is_guarded() {
+    let target = format!("2 master - connected 5461-10922 [7-<-{}]", id("1"));
+    let found = report(&table("2", &[&target]));
+
+    let (_, repair) = verdict(&found);
+    let is_guarded = |line: &String| line.contains("CLUSTER NODES | grep -qF '[7->-");
+    assert!(repair.commands[1..].iter().all(is_guarded), "{:#?}", repair.commands);
+    assert!(repair.commands[1].contains("may have old copies in slot 7"));
+    assert_eq!(found.findings[0].advice.as_ref().unwrap().kind, "advice-one-sided");
+}
