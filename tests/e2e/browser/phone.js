@@ -69,6 +69,14 @@ window.phone ??= (() => {
       checkFrame();
       checkControls();
     },
+    /** Checks the page that is shown on a phone that is zoomed in. */
+    checkZoomedPage() {
+      check(document.scrollingElement.scrollWidth <= innerWidth, "the page scrolls sideways");
+      check(!one("#stage.large"), "the servers have no cards");
+      for (const control of all("main :is([data-row] > button, #read-on), #primary")) {
+        check(box(control).left >= 0 && box(control).right <= innerWidth, `"${nameOf(control)}" is cut`);
+      }
+    },
     /** Checks the last page of an exercise. */
     async checkExercise() {
       const card = one(".card.open:not(.repairs)");

@@ -51,3 +51,21 @@ async fn chapters_hold_still_on_a_phone() {
 async fn chapters_hold_still_on_a_phone_on_its_side() {
     play_by_touch(Screen { width: 844, height: 340 }, &["how-keys-move"]).await;
 }
+
+/// The text may scroll then, but nothing may lie beyond the edge, and the servers keep their cards.
+#[tokio::test]
+async fn a_chapter_can_be_played_at_200_percent() {
+    const CHECK: &str = "return reader.readOn(phone.checkZoomedPage);";
+    let screen = Screen { width: 195, height: 332 };
+    let Some(browser) = Browser::pooled().await else { return };
+    let server = FileServer::start().await;
+    let chapter = BuiltinLesson::find("is-it-really-dead").unwrap();
+
+    let page = browser.open(&server.lesson(chapter.id), screen, Theme::Light).await;
+    let player = Player::on(page, InputDevice::Touch, screen).await;
+    player.page.install_reader().await;
+    player.page.evaluate(CHECKS).await;
+
+    play_chapter_with(&player, chapter, CHECK).await;
+    assert_eq!(player.page.evaluate("return phone.faults();").await, serde_json::json!([]));
+}

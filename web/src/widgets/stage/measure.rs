@@ -1,4 +1,4 @@
-//! Tracks the size of the stage, so that one SVG unit is one CSS pixel, except on a projector.
+//! Tracks the size of the stage, so that one SVG unit is one CSS pixel, unless it is scaled.
 
 use hashslot_stage::geometry::{Point, Size};
 use wasm_bindgen::JsCast;

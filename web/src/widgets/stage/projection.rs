@@ -1,4 +1,4 @@
-//! The stage on a projector: a small stage, enlarged.
+//! The scale of the stage: enlarged on a projector, and reduced on a phone that is zoomed in.
 
 use gloo::utils::document_element;
 use hashslot_stage::geometry::Size;
@@ -10,18 +10,26 @@ use crate::lab::ViewState;
 const SCREEN: Size = Size { width: 1280.0, height: 720.0 };
 /// The enlargement on that screen, which gives the smallest labels 20 px.
 const ZOOM: f64 = 1.8;
+/// The least window in which a small cluster has cards. A phone at 200 % has half of it.
+const WINDOW_MIN: Size = Size { width: 320.0, height: 300.0 };
+/// The window for which a smaller one is laid out, so that its cards have rows.
+const PHONE: Size = Size { width: 390.0, height: 340.0 };
 
-/// The size to lay out for a stage of `size`, and the factor by which it is then enlarged.
+/// The size to lay out for a stage of `size`, and the factor by which it is then scaled.
 ///
 /// The factor depends on the window alone, so that labels keep their size when a heading, a frame
 /// or a second side takes room from the stage.
 pub fn of(size: Option<Size>, is_projected: bool) -> (Option<Size>, Option<f64>) {
-    let Some(Size { width, height }) = size.filter(|_| is_projected) else { return (size, None) };
-
     let viewport = document_element();
-    let across = f64::from(viewport.client_width()) / SCREEN.width;
-    let down = f64::from(viewport.client_height()) / SCREEN.height;
-    let zoom = (ZOOM * across.min(down)).max(1.0);
+    let share_of = |whole: Size| {
+        let across = f64::from(viewport.client_width()) / whole.width;
+        across.min(f64::from(viewport.client_height()) / whole.height)
+    };
+    let zoom = match is_projected {
+        true => Some((ZOOM * share_of(SCREEN)).max(1.0)),
+        false => (share_of(WINDOW_MIN) < 1.0).then(|| share_of(PHONE)),
+    };
+    let Some((Size { width, height }, zoom)) = size.zip(zoom) else { return (size, None) };
 
     let size = Size { width: (width / zoom).round(), height: (height / zoom).round() };
     (Some(size), Some(zoom))
