@@ -9,14 +9,14 @@ use hashslot_host::terminal::Terminal;
 use hashslot_lab::BuiltinLesson;
 use hashslot_lab::reading::PageId;
 use hashslot_lesson::format::{Diagnostic, Lesson, body_start, extensions};
-use hashslot_pages::{answer_texts, figure_mistakes, figure_warnings};
+use hashslot_pages::{answer_texts, figure_mistakes, figure_warnings, sight_warnings};
 use pulldown_cmark::{Event, Parser, Tag};
 
 use super::Folder;
 use super::texts::linked_file;
 
 /// Returns a diagnostic for each missing picture, wrong figure, and link to a missing lesson.
-/// Prints a warning for each slow figure.
+/// Prints a warning for each slow figure, and for each marked phrase that a screen does not show.
 ///
 /// Returns none for a file that does not parse; the caller reports those errors.
 pub fn broken_references(path: &Path) -> Vec<Diagnostic> {
@@ -26,7 +26,7 @@ pub fn broken_references(path: &Path) -> Vec<Diagnostic> {
         return Vec::new();
     };
     // Before the figures are played, since that is what takes long.
-    for warning in figure_warnings(&lesson) {
+    for warning in figure_warnings(&lesson).into_iter().chain(sight_warnings(&lesson)) {
         output::to_stderr(&(warning.render_warning(Terminal::stderr().colour) + "\n"));
     }
 

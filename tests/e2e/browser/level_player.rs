@@ -64,9 +64,9 @@ pub fn press(selector: &str) -> Gesture {
     Press(selector.to_owned())
 }
 
-/// The selector of the place at which a click cuts the cable between two nodes.
+/// The selector of the place at which a click cuts or joins the cable between two nodes.
 pub fn scissors(one: u16, other: u16) -> String {
-    format!("#stage [data-link='{} {}'] .scissors", one.min(other), one.max(other))
+    format!("#stage [data-link='{} {}'] :is(.scissors, .joiner)", one.min(other), one.max(other))
 }
 
 /// The gestures that take the built-in level with this index to three stars.

@@ -106,7 +106,7 @@ impl<'a> Notebook<'a> {
         let sales = SALES.into_iter().filter_map(count).collect();
 
         if let Some(tables) = &moment.tables {
-            let failovers = self.promotions(cluster).map(|count| count.to_string());
+            let failovers = self.logged(cluster, is_promotion).map(|count| count.to_string());
             self.aspects.extend(failovers.map(|count| (Aspect::Failovers, count)));
             self.aspects.extend(tables.roles().map(|(node, role)| (Aspect::Role(node), role)));
         }
@@ -189,19 +189,24 @@ impl<'a> Notebook<'a> {
         }
 
         if measure == Measure::Failovers {
-            return self.promotions(cluster).ok_or(NO_LOG);
+            return self.logged(cluster, is_promotion).ok_or(NO_LOG);
+        }
+        if measure == Measure::Votes {
+            let is_vote = |line: &str| line.contains("Failover auth granted to");
+            return self.logged(cluster, is_vote).ok_or(NO_LOG);
         }
 
         let tables = moment.tables.as_ref().ok_or(NO_TABLE)?;
         tables.measure(measure, cluster).ok_or(NO_REPLY_GIVES_IT)
     }
 
-    /// Counts the promotions since the task began. Only logs show one that was reversed.
-    fn promotions(&self, cluster: &mut Cluster) -> Option<u64> {
+    /// Counts the log lines of a kind since the task began. Only logs show a vote, or a promotion
+    /// that was reversed.
+    fn logged(&self, cluster: &mut Cluster, is_meant: fn(&str) -> bool) -> Option<u64> {
         let of_node = |node| {
             let skipped = self.first_lines.get(&node).copied().unwrap_or(0);
             let lines = Stage::log(cluster, node)?.into_iter().skip(skipped);
-            Some(lines.filter(|line| is_promotion(&line.text)).count() as u64)
+            Some(lines.filter(|line| is_meant(&line.text)).count() as u64)
         };
         cluster.ports().into_iter().map(of_node).sum()
     }

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use hashslot_base::SimDuration;
 use hashslot_message::Locale;
 use hashslot_sim::step::{DiskState, Port, Step};
+use hashslot_stage::News;
 use hashslot_stage::geometry::Size;
-use hashslot_stage::{EstimatedWidths, MeshPicture};
 use hashslot_view::Layer;
 use hashslot_view::mesh::{Mesh, MessageId};
 
@@ -187,14 +187,8 @@ impl FigurePlayer {
             return Ok(stage::frame(&self.figure, run, sentence, width, locale));
         };
 
-        let picture = MeshPicture {
-            mesh: &mesh,
-            scene: None,
-            size: width.size(450.0, 470.0),
-            is_in_lab: false,
-            is_message_chosen: self.opened.is_some(),
-            span: run.session().ends_at().since(run.began),
-        };
-        Ok(Frame { svg: picture.draw(locale, &EstimatedWidths).into_svg(), sentence })
+        let span = run.session().ends_at().since(run.began);
+        let news = News { mesh: &mesh, is_message_chosen: self.opened.is_some(), span };
+        Ok(Frame { svg: stage::ring(run, news, width.size(450.0, 470.0), locale), sentence })
     }
 }

@@ -6,8 +6,8 @@ use hashslot_message::{Locale, message};
 use hashslot_sim::World;
 use hashslot_stage::geometry::Size;
 use hashslot_stage::{
-    Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, Picture, Snapshot, Sources,
-    TaskOverlay, failover_sentence, visible_messages,
+    Drawing, EstimatedWidths, Invitation, LayoutPlan, LessonNeeds, News, Picture, Snapshot,
+    Sources, TaskOverlay, failover_sentence, visible_messages,
 };
 use hashslot_view::scene::{ClientRole, MessageKind, Party, Scene};
 use hashslot_view::{Layer, Layers, ProcessStatus, Stage};
@@ -54,6 +54,31 @@ pub fn frame(
     let failover = failover_sentence(&views.stage, &views.scene).filter(|_| figure.has_tools);
     let sentence = failover.map_or(note, |sentence| sentence.render(locale));
     Frame { svg: drawing(figure, lesson, views, size, locale).into_svg(), sentence }
+}
+
+/// Draws a run as a ring that follows the `news`.
+pub fn ring(run: &Run, news: News, size: Size, locale: &dyn Locale) -> String {
+    let Views { stage, mut scene, .. } = run.views();
+    // The dots are the messages here, and the reader chooses which one to open.
+    (scene.moment, scene.messages) = (None, Vec::new());
+
+    let first_port = stage.nodes.first().map_or(0, |node| node.port);
+    let snapshot = Snapshot {
+        stage: &stage,
+        scene: &scene,
+        first_port,
+        cli_at: first_port,
+        is_sandbox: false,
+        key_slots: &[],
+    };
+    let (front, layers) = (&run.script.lesson.front, Layers::from_iter([Layer::Mesh]));
+    let plan = LayoutPlan::of(&snapshot, &front.cluster, LessonNeeds::default(), layers);
+    let layout = plan.for_figure().layout(size);
+
+    let sources =
+        Sources::new(&snapshot, (&front.staging, layers), &layout, locale, &EstimatedWidths);
+    let sources = Sources { news: Some(news), ..sources };
+    Picture::of(&sources).draw(&sources).into_svg()
 }
 
 /// Draws one cluster of `figure`, whose script is `lesson`.

@@ -17,8 +17,9 @@ use serde::{Deserialize, Serialize};
 use crate::Mode;
 use crate::request::{CursorRequest, QueryRequest, RunRequest};
 use crate::response::LabResult;
+use crate::task::DECISION_MS;
 use crate::view_state::ViewCursor;
-use crate::{ViewState, Viewpoint, Workspace};
+use crate::{Picture, ViewState, Viewpoint, Workspace};
 
 /// The frames on the way to a moment of a run that the learner has seen.
 const FRAMES: u64 = 16;
@@ -35,6 +36,8 @@ pub struct ExhibitState {
     pub focus: Focus,
     /// Whether the learner has gone back to it from a later place.
     pub is_looking_back: bool,
+    /// The things that the text names, for which the layout makes room from the first frame.
+    pub named: Vec<Pointed>,
     /// The things to light; empty until the picture has reached the moment.
     pub pointed: Vec<Pointed>,
     /// The time since the latest move; `None` before the first.
@@ -45,6 +48,19 @@ pub struct ExhibitState {
     pub is_substitute: bool,
     /// The broken design under the same fault, beside a repair.
     pub original: Option<Arc<OriginalSide>>,
+}
+
+impl Picture {
+    /// The things that the text names, if it is about a moment or a repair.
+    pub fn named(&self) -> &[Pointed] {
+        self.exhibit.as_ref().map_or(&[], |exhibit| &exhibit.named)
+    }
+
+    /// Whether a wide stage shows a second side: Redis, or the design without its repair.
+    pub fn is_compared(&self) -> bool {
+        self.experiment.as_ref().is_some_and(|experiment| experiment.redis.is_some())
+            || self.exhibit.as_ref().is_some_and(|exhibit| exhibit.original.is_some())
+    }
 }
 
 /// The design without its repair, at the displayed time.
@@ -62,6 +78,8 @@ pub(crate) struct OpenExhibit {
     workspace: Workspace,
     from: Time,
     moves: Vec<Time>,
+    /// The times at which playback holds.
+    holds: Vec<Time>,
     pointed: Vec<Pointed>,
     is_substitute: bool,
     original: Option<(Session, Milestones)>,
@@ -155,7 +173,8 @@ impl Workspace {
             level.block = if is_held { open.focus.block() } else { player.block() };
             level.actions = player.actions().len();
             level.replay_from = shown.replay_from;
-            level.frame_ms = Some(FRAME_MS);
+            let is_decision = open.holds.contains(&open.workspace.cursor.at);
+            level.frame_ms = Some(if is_decision { DECISION_MS } else { FRAME_MS });
         }
         if let Some(experiment) = &mut shown.picture.experiment {
             experiment.redis =
@@ -170,6 +189,7 @@ impl Workspace {
         shown.picture.exhibit = Some(ExhibitState {
             focus: open.focus,
             is_looking_back: player.is_looking_back(),
+            named: open.pointed.clone(),
             pointed: if shown.is_caught_up { open.pointed.clone() } else { Vec::new() },
             since_move: latest.map(|index| at.since(open.moves[index])),
             move_number: latest.filter(|_| open.moves.len() > 1).map(|index| index + 1),
@@ -187,9 +207,27 @@ impl OpenExhibit {
         workspace.show_present();
         workspace.previous = None;
 
+        // A repair is a new run, so its votes are worth a pause. Those of one round are one frame.
+        let trace = workspace.player.session().trace();
+        let events = trace.at(from)..trace.len();
+        let is_repair = matches!(focus, Focus::Repair(_));
+        let mut holds = if is_repair { workspace.decisions(events) } else { Vec::new() };
+        holds.dedup_by(|later, first| later.since(*first) < STRIDE_MIN);
+        holds.iter_mut().for_each(|hold| *hold = *hold + STRIDE_MIN);
+
         let original = original.map(|session| (session, Milestones::default()));
         let is_unseen = false;
-        OpenExhibit { focus, workspace, from, moves, pointed, is_substitute, original, is_unseen }
+        OpenExhibit {
+            focus,
+            workspace,
+            from,
+            moves,
+            holds,
+            pointed,
+            is_substitute,
+            original,
+            is_unseen,
+        }
     }
 
     fn is_moment(&self) -> bool {
@@ -209,7 +247,10 @@ impl OpenExhibit {
         let stride = SimDuration::from_micros(length.micros() / frames + 1).max(STRIDE_MIN);
 
         let workspace = &mut self.workspace;
-        workspace.seek((workspace.cursor.at + stride).since(workspace.origin()));
+        let now = workspace.cursor.at;
+        let next =
+            self.holds.iter().copied().filter(|&hold| hold > now).fold(now + stride, Time::min);
+        workspace.seek(next.since(workspace.origin()));
     }
 
     /// The original at the same distance from its end. Both runs are equally long.

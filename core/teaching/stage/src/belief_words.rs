@@ -75,16 +75,26 @@ impl Words {
                 // The longest wait of a rank: half a second, a random half, and one per rank.
                 let longest = 1_000 * (rank + 1);
                 let words = match rank {
-                    0 => Words::new(Tone::Own, message!("I will ask for votes")),
+                    0 => Words::new(Tone::Own, message!("I will ask for votes"))
+                        .or(message!("I will ask")),
                     _ => Words::new(Tone::Plain, message!("My copy is older"))
-                        .then(message!("so I wait longer")),
+                        .then(message!("so I wait longer"))
+                        .or(message!("I wait")),
                 };
-                words.or(message!("I wait")).timed(longest.saturating_sub(left.millis()), longest)
+                words.timed(longest.saturating_sub(left.millis()), longest)
             }
             Belief::AsksForVotes => Words::new(Tone::Own, message!("Vote for me?")),
-            Belief::WasNotElected => Words::new(Tone::Bad, message!("Too few votes")),
+            Belief::CannotAsk { voter } => {
+                Words::new(Tone::Bad, message!("I cannot ask {node}", node = Arg::Node(voter)))
+                    .or(message!("Too few votes"))
+            }
+            Belief::WasNotElected => {
+                Words::new(Tone::Bad, message!("Too few votes")).or(message!("Not elected"))
+            }
             Belief::IsTooOld => Words::new(Tone::Bad, message!("My copy is too old")),
-            Belief::WasElected => Words::new(Tone::Good, message!("I was elected")),
+            Belief::WasElected => {
+                Words::new(Tone::Good, message!("I was elected")).or(message!("Elected"))
+            }
             Belief::TookOver => {
                 Words::new(Tone::Bad, message!("I took over")).then(message!("and asked nobody"))
             }
@@ -100,6 +110,12 @@ impl Words {
                 };
                 Words::new(Tone::Plain, message!("I follow {node}", node = Arg::Node(winner)))
                     .then(reason)
+                    .or(message!("I gave way"))
+            }
+            Belief::Overwritten { master } => {
+                Words::new(Tone::Bad, message!("I threw my keys away"))
+                    .then(message!("and copied those of {node}", node = Arg::Node(master)))
+                    .or(message!("Keys replaced"))
             }
             Belief::LacksOwner { unheard: Some(owner) } => {
                 Words::new(Tone::Bad, message!("No ping from {node}", node = Arg::Node(owner)))
@@ -123,7 +139,8 @@ impl Words {
 fn suspicion(node: Arg, (agreeing, masters): (u64, u64), designs: Designs) -> Words {
     let words =
         Words::new(Tone::Warn, message!("{node} may be dead", node)).or(message!("{node}?", node));
-    if designs.has(Design::DecidesAlone) || designs.has(Design::CountsTheLiving) {
+    let has_no_count = designs.has(Design::DecidesAlone) || designs.has(Design::CountsTheLiving);
+    if has_no_count || agreeing == 0 {
         return words;
     }
     words.then(plural!(

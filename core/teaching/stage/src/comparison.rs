@@ -106,6 +106,7 @@ impl Comparison {
             description: join_sentences(self.cases.iter().map(|case| self.describe(case, locale))),
             content: group(&[]).decorative().children(parts).into(),
             vertical_extent: (0.0, size.height),
+            unseen: Vec::new(),
         }
     }
 

@@ -7,7 +7,7 @@ use hashslot_view::{Fault, NodeOnStage, ProcessStatus, RoleOnStage, SlotArc};
 
 use crate::Sources;
 use crate::belief_words::Words;
-use crate::draw::{messages, phases, stream};
+use crate::draw::{deliveries, messages, news, phases, stream};
 use crate::observed::{Contact, ObservedNode};
 use crate::rows::{LinkState, RenderedRow, clients};
 
@@ -36,9 +36,15 @@ pub fn of_stage(sources: &Sources) -> String {
         }
         None => plural!(count, "{count} node.", "{count} nodes."),
     }];
+    sentences.extend(sources.news.into_iter().flat_map(|it| news::sentences(it.mesh)));
     sentences.extend(sources.visible_ring().iter().take(LISTED_MAX).map(owner));
     sentences.extend(scene.focus.iter().map(key));
     sentences.extend(messages::drawn(sources).iter().map(|sent| arrow(sources, sent)));
+    sentences.extend(deliveries::shown(sources).map(|delivery| {
+        let (from, to) = (Arg::Node(delivery.from), Arg::Node(delivery.to));
+        let label = deliveries::wordings(sources, delivery.content).remove(0);
+        message!("{from} to {to}: {label}.", from, to, label)
+    }));
     sentences.extend(stream::sentences(sources));
     sentences.extend(phases::sentences(sources));
     sentences.extend(scene.locations.iter().take(LISTED_MAX).filter_map(machine));
@@ -78,7 +84,8 @@ pub fn of_node(
 /// What the picture shows beside the card of `node`: its cable, its crown and its bubble.
 fn things(sources: &Sources, node: &NodeOnStage) -> Vec<Message> {
     let things = &sources.scene.things;
-    let mut sentences = Vec::new();
+    let standing = news::Standing::of(sources, node.port);
+    let mut sentences = Vec::from_iter(standing.map(|it| message!("{name}.", name = it.words)));
 
     let cable = things.cable_of(node.port).filter(|_| !LinkState::is_covered(sources, node));
     sentences.extend(cable.and_then(|cable| match cable.state {
@@ -96,7 +103,11 @@ fn things(sources: &Sources, node: &NodeOnStage) -> Vec<Message> {
         message!("It is one of two masters of its keys, with epoch {epoch}.", epoch = crown.epoch)
     }));
 
-    let belief = sources.belief_of(node.port).map(|it| Words::of(it, sources.scene.designs));
+    // In a ring, the belief is a row.
+    let belief = sources
+        .belief_of(node.port)
+        .filter(|_| !sources.layout.is_ring)
+        .map(|it| Words::of(it, sources.scene.designs));
     let way = sources.way().filter(|way| way.asked == node.port).map(Words::of_way);
     sentences.extend(belief.or(way).map(|Words { head, detail, .. }| match detail {
         Some(next) => message!("It says: {one}, {next}.", one = head, next),

@@ -8,8 +8,8 @@ use hashslot_view::scene::things::Pointed;
 use crate::geometry::Size;
 use crate::markup::{Attribute, Element};
 use crate::{
-    Drawing, EstimatedWidths, LayoutPlan, LessonNeeds, Markup, Picture, Snapshot, Sources,
-    StageSetup, TaskOverlay, placement_panel, visible_messages,
+    Drawing, EstimatedWidths, LayoutPlan, LessonNeeds, Markup, News, Picture, Snapshot, Sources,
+    StageSetup, TaskOverlay, Unseen, placement_panel, visible_messages,
 };
 
 /// The space above and below the content of a figure.
@@ -24,6 +24,8 @@ pub struct Figure {
     pub placement: Option<String>,
     /// The text alternative, as plain paragraphs: the stage, each client, and each node.
     pub text: Vec<String>,
+    /// The things that the text points at, and that a reader cannot see.
+    pub unseen: Vec<(Pointed, Unseen)>,
 }
 
 impl Drawing {
@@ -44,9 +46,21 @@ impl Figure {
     /// Draws `snapshot` with the layers of `lesson`, with estimated widths of text. The picture is
     /// laid out for `size`, and then cropped to the height of its content.
     pub fn of(snapshot: &Snapshot, lesson: &Lesson, size: Size, locale: &dyn Locale) -> Figure {
+        Figure::with_news((snapshot, None), lesson, size, locale)
+    }
+
+    /// Like [`Figure::of`]. If the lesson has the `mesh` layer, its ring follows the `news`.
+    pub fn with_news(
+        (snapshot, news): (&Snapshot, Option<News>),
+        lesson: &Lesson,
+        size: Size,
+        locale: &dyn Locale,
+    ) -> Figure {
         let (layers, needs, front) = (lesson.layers(), LessonNeeds::of(lesson), &lesson.front);
-        let layout = LayoutPlan::of(snapshot, &front.cluster, needs, layers).layout(size);
+        let layout =
+            LayoutPlan::of(snapshot, &front.cluster, needs, layers).for_figure().layout(size);
         let sources = Sources {
+            news,
             messages: &visible_messages(snapshot.scene, layers),
             has_caches: needs.has_caches,
             ..Sources::new(snapshot, (&front.staging, layers), &layout, locale, &EstimatedWidths)
@@ -59,10 +73,10 @@ impl Figure {
     }
 
     /// Draws a moment of an experiment as the lab does, with the `pointed` things lit. `block` is
-    /// the index of the experiment.
+    /// the index of the experiment, and `is_compared` says whether another side stands beside it.
     pub fn of_moment(
         (snapshot, pointed): (&Snapshot, &[Pointed]),
-        (lesson, block): (&Lesson, usize),
+        (lesson, block, is_compared): (&Lesson, usize, bool),
         size: Size,
         locale: &dyn Locale,
     ) -> Figure {
@@ -71,10 +85,11 @@ impl Figure {
         let layout = LayoutPlan::of(snapshot, &setup.founding, setup.needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes))
             .for_side()
+            .for_text(pointed, is_compared)
             .layout(size);
 
         let overlay = TaskOverlay { shows_witnesses: true, ..TaskOverlay::default() };
-        let staging = (&lesson.front.staging, layers);
+        let staging = (&lesson.staging_at(block), layers);
         let sources = Sources {
             level: Some(&overlay),
             pointed,
@@ -89,9 +104,10 @@ impl Figure {
         let text = [drawing.description.clone()].into_iter().chain(picture.card_descriptions());
 
         let (top, bottom) = drawing.vertical_extent;
-        let (top, height) = ((top - MARGIN).round(), (bottom - top + 2.0 * MARGIN).round());
+        let margin = if sources.layout.follows_news() { 0.0 } else { MARGIN };
+        let (top, height) = ((top - margin).round(), (bottom - top + 2.0 * margin).round());
         let view_box = format!("0 {top} {} {height}", size.width);
-        let text = text.collect();
-        Figure { svg: Drawing { view_box, ..drawing }.into_svg(), placement: None, text }
+        let (text, unseen) = (text.collect(), drawing.unseen.clone());
+        Figure { svg: Drawing { view_box, ..drawing }.into_svg(), placement: None, text, unseen }
     }
 }

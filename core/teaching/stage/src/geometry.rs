@@ -31,6 +31,13 @@ impl Point {
         self.plus((other.x - self.x) * part, (other.y - self.y) * part)
     }
 
+    /// The distance to the nearest point of the straight line from `from` to `to`.
+    pub(crate) fn distance_to_line(self, from: Point, to: Point) -> f64 {
+        let (x, y) = (to.x - from.x, to.y - from.y);
+        let along = ((self.x - from.x) * x + (self.y - from.y) * y) / (x * x + y * y).max(0.01);
+        self.distance(from.lerp(to, along.clamp(0.0, 1.0)))
+    }
+
     /// Whether the point lies to the left of the line from `from` to `to`.
     pub fn is_left_of(self, from: Point, to: Point) -> bool {
         (to.x - from.x) * (self.y - from.y) < (to.y - from.y) * (self.x - from.x)
@@ -110,6 +117,14 @@ impl Rect {
         Rect::at(self.left, self.top + offset, self.width(), height)
     }
 
+    /// The point at which the straight line from the centre to `toward` leaves the rectangle.
+    pub(crate) fn edge_toward(self, toward: Point) -> Point {
+        let centre = self.centre();
+        let across = self.width() / 2.0 / (toward.x - centre.x).abs();
+        let down = self.height() / 2.0 / (toward.y - centre.y).abs();
+        centre.lerp(toward, across.min(down).min(1.0))
+    }
+
     /// Whether a point is inside or on the edge.
     pub fn contains(self, at: Point) -> bool {
         (self.left..=self.right).contains(&at.x) && (self.top..=self.bottom).contains(&at.y)
@@ -150,6 +165,10 @@ impl Route {
     /// A route without segments.
     pub fn from(start: Point) -> Route {
         Route(vec![start])
+    }
+
+    pub(crate) fn straight(start: Point, end: Point) -> Route {
+        Route::from(start).curve(start.lerp(end, 1.0 / 3.0), start.lerp(end, 2.0 / 3.0), end)
     }
 
     pub(crate) fn end(&self) -> Point {

@@ -22,7 +22,8 @@
 //! | the shop's card, chart and lanes | `draw/shop/` |
 //! | the rows that a moment marks | `rows/changes.rs` |
 //! | a failover's phases, and the replication stream | `draw/phases.rs`, `draw/stream.rs` |
-//! | the mesh, which replaces the columns | `mesh/` |
+//! | the ring, which replaces the columns | `layout/ring.rs`, `rows/ring.rs`, `draw/ring.rs` |
+//! | the spread of news around a ring | `draw/news/` |
 //! | the chart of a live figure | `comparison.rs` |
 //! | the picture of a real cluster | `observed/`, `rows/observed.rs` |
 //! | the picture of an open incident | `known.rs`, `rows/known.rs` |
@@ -44,7 +45,6 @@ mod known;
 mod layout;
 mod links;
 pub mod markup;
-mod mesh;
 pub mod observed;
 mod rows;
 mod sources;
@@ -55,7 +55,7 @@ mod units;
 
 pub use cover::Cover;
 pub use draw::{
-    Cargo, Drawing, Lane, NodeCard, Picture, Sides, dotted_slots, placement_panel, shapes,
+    Cargo, Drawing, Lane, NodeCard, Picture, Sides, Unseen, dotted_slots, placement_panel, shapes,
     visible_messages,
 };
 pub use failover_sentence::failover_sentence;
@@ -67,8 +67,7 @@ pub use layout::{
 pub(crate) use layout::{Density, Metrics};
 pub use links::LinkTarget;
 pub use markup::Markup;
-pub use mesh::MeshPicture;
 pub use rows::flag_name;
-pub use sources::{Invitation, RealNode, Snapshot, Sources, TaskOverlay};
+pub use sources::{Invitation, News, RealNode, Snapshot, Sources, TaskOverlay};
 pub use text::{EstimatedWidths, Font, TextMeasure};
 pub use units::duration;

@@ -1,11 +1,12 @@
 //! The drawn lines between two nodes, as targets for a pointer.
 
+use hashslot_view::scene::DETAILED_NODES_MAX;
 use hashslot_view::{RoleOnStage, Stage};
 
 use crate::layout::routes;
 use crate::{Density, Layout};
 
-/// A replication link, or a faulty path.
+/// A replication link, a faulty path, or a link of a small ring.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LinkTarget {
     /// The ports of the nodes at its ends.
@@ -19,6 +20,14 @@ impl LinkTarget {
     pub fn all(stage: &Stage, layout: &Layout) -> Vec<LinkTarget> {
         let spots = |one, other| Some((*layout.spots.get(&one)?, *layout.spots.get(&other)?));
         let mut targets = Vec::new();
+        if layout.follows_news() && stage.nodes.len() <= DETAILED_NODES_MAX {
+            for (&one, &from) in &layout.spots {
+                targets.extend(layout.spots.range(..one).map(|(&other, &to)| LinkTarget {
+                    ends: (other, one),
+                    path: routes::cable(layout, from, to).path(),
+                }));
+            }
+        }
         if layout.density != Density::Cards {
             return targets;
         }

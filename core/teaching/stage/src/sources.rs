@@ -1,10 +1,11 @@
 //! The input data from which the cluster diagram is drawn.
 
-use hashslot_base::Slot;
+use hashslot_base::{SimDuration, Slot};
 use hashslot_lesson::format::{LookTarget, Staging};
 use hashslot_lesson::incident::KnownNode;
 use hashslot_message::{Locale, Message};
-use hashslot_view::scene::things::{Belief, KeyWay, NodeTiles, Pointed};
+use hashslot_view::mesh::Mesh;
+use hashslot_view::scene::things::{Belief, CardPart, KeyWay, NodeTiles, Pointed};
 use hashslot_view::scene::{Change, Moment, Scene, Stream};
 use hashslot_view::{Layer, Layers, NodeOnStage, ProcessStatus, SlotArc, Stage, scene};
 
@@ -41,6 +42,10 @@ pub struct TaskOverlay {
     pub invitations: Vec<Invitation>,
     /// The cables that a click cuts, by the ports at their ends.
     pub cables: Vec<(u16, u16)>,
+    /// The pairs of nodes that a click joins: it mends their cable, or introduces them.
+    pub joins: Vec<(u16, u16)>,
+    /// Whether the learner can close or open the ports of nodes.
+    pub has_doors: bool,
 }
 
 /// A row on a node's card that prompts the learner to click the node.
@@ -63,6 +68,17 @@ pub struct RealNode<'a> {
     pub id: &'a str,
     /// The real address, unless it is the node's name.
     pub address: Option<&'a str>,
+}
+
+/// The piece of news that a ring follows.
+#[derive(Clone, Copy, Debug)]
+pub struct News<'a> {
+    /// The cluster bus at the drawn instant.
+    pub mesh: &'a Mesh,
+    /// Whether the user has opened the message. A small stage shows it only then, over the nodes.
+    pub is_message_chosen: bool,
+    /// The least time that the curve covers. Equal spans make two runs comparable.
+    pub span: SimDuration,
 }
 
 /// All inputs for drawing one frame of the cluster diagram. Positions come from its [`Layout`].
@@ -92,6 +108,8 @@ pub struct Sources<'a> {
     pub highlights: &'a [LookTarget],
     /// The things that the marked phrases of a moment point at.
     pub pointed: &'a [Pointed],
+    /// The news, if the layout [follows](Layout::follows_news) any.
+    pub news: Option<News<'a>>,
     /// Whether the lesson is about the local caches of clients.
     pub has_caches: bool,
     /// Whether each customer is an element that moves from frame to frame. The lab paints its own.
@@ -141,6 +159,7 @@ impl<'a> Sources<'a> {
             cover: None,
             highlights: &[],
             pointed: &[],
+            news: None,
             has_caches: false,
             has_moving_customers: false,
             alarmed: &[],
@@ -216,19 +235,37 @@ impl<'a> Sources<'a> {
 
     /// Whether no layer shows what the nodes hold or believe: only clients and messages.
     pub(crate) fn has_bare_cards(&self) -> bool {
-        self.layers.iter().all(|layer| matches!(layer, Layer::Clients | Layer::Messages))
+        self.layers
+            .iter()
+            .all(|layer| matches!(layer, Layer::Clients | Layer::Messages | Layer::Mesh))
     }
 
     /// Whether the picture is about gossip, so that each card is its node's table. A table would
     /// give hidden owners away.
     pub(crate) fn has_tables(&self) -> bool {
         let shows_beliefs = self.level.is_some_and(|level| level.shows_witnesses);
-        self.has_bare_cards() && shows_beliefs && !self.hides_owners()
+        let is_ring = self.layout.is_ring && !self.layout.follows_news();
+        self.has_bare_cards() && (shows_beliefs || is_ring) && !self.hides_owners()
     }
 
     /// The keys of node `port` as tiles, unless the layout has none, or a prediction hides them.
     pub(crate) fn tiles_of(&self, port: u16) -> Option<&'a NodeTiles> {
-        self.scene.things.tiles_of(port).filter(|_| self.layout.has_tiles && self.cover.is_none())
+        // Beside its disk, a stopped node shows that its memory is gone.
+        let is_stopped = self.node(port).is_some_and(|node| node.truth == ProcessStatus::Gone);
+        let is_wiped = is_stopped && self.layers.has(Layer::Disk);
+
+        let has_tiles = self.layout.has_tiles && self.cover.is_none() && !is_wiped;
+        self.scene.things.tiles_of(port).filter(|_| has_tiles)
+    }
+
+    /// Whether the text points at this `part` of the card of `port`.
+    pub(crate) fn points_at(&self, port: u16, part: CardPart) -> bool {
+        let thing = if part == CardPart::Belief {
+            Pointed::Bubble(port)
+        } else {
+            Pointed::Part(port, part)
+        };
+        self.pointed.contains(&thing)
     }
 
     /// The way of the lesson's key, if the keys are tiles.
@@ -240,8 +277,20 @@ impl<'a> Sources<'a> {
     pub(crate) fn belief_of(&self, port: u16) -> Option<Belief> {
         let has_rows = self.layers.has(Layer::Opinions) || self.changes_at(port).next().is_some();
         let belief = self.scene.things.belief_of(port);
-        let is_topic = |it: &Belief| {
-            self.has_tables() || !matches!(it, Belief::Learned { .. } | Belief::LacksOwner { .. })
+        let is_topic = |it: &Belief| match (it, self.layout.is_ring) {
+            (Belief::Learned { .. } | Belief::LacksOwner { .. }, false) => self.has_tables(),
+            (_, false) => true,
+
+            // A ring shows tables, votes and countdowns as things.
+            _ if self.has_tables() => false,
+            (Belief::Learned { .. } | Belief::LacksOwner { .. }, _) => false,
+            (Belief::Voted { .. } | Belief::AwaitsTurn { .. } | Belief::AsksForVotes, _) => false,
+
+            // After a death, the doubts at the ends of a cut would distract from the election.
+            (Belief::Waits { .. } | Belief::Suspects { .. } | Belief::Hears { .. }, _) => {
+                self.stage.nodes.iter().all(|node| node.truth != ProcessStatus::Gone)
+            }
+            _ => true,
         };
         belief.filter(is_topic).filter(|_| !has_rows && self.cover.is_none())
     }

@@ -44,7 +44,7 @@ pub use figure::live::{
     mistakes as live_figure_mistakes, recordable as recordable_positions,
     warnings as figure_warnings,
 };
-pub use figure::{Figure, mistakes as figure_mistakes};
+pub use figure::{Figure, mistakes as figure_mistakes, sight_warnings};
 pub use glossary::texts as glossary_texts;
 pub use html::{Navigation, cause_texts, translation_note};
 pub use recording::Recording;

@@ -33,7 +33,11 @@ const SIZES: [Size; 3] = [
 pub fn trials() -> Vec<Trial> {
     let mut files = LessonFile::lessons();
     files.retain(|file| file.parse().has_experiments());
-    trials_of("stage/chapters", &files, &[("::is_true_and_legible", is_true_and_legible)])
+    let checks = [
+        ("::is_true_and_legible", is_true_and_legible as fn(&LessonFile)),
+        ("::shows_what_it_names", shows_what_it_names),
+    ];
+    trials_of("stage/chapters", &files, &checks)
 }
 
 fn is_true_and_legible(file: &LessonFile) {
@@ -45,16 +49,28 @@ fn is_true_and_legible(file: &LessonFile) {
         walk.reach_the_challenge();
 
         // The checks must have had something to check.
-        let Seen { uncopied, misplaced, lost, tokens, successions } = walk.truth.seen;
+        let Seen { uncopied, misplaced, lost, tokens, successions, entries, disks } =
+            walk.truth.seen;
         let least = match id {
             "which-server-has-my-key" => misplaced,
             "when-is-a-write-safe" | "is-it-really-dead" | "both-sides-keep-selling" => {
                 uncopied.min(lost).min(tokens).min(successions)
             }
+            "how-news-travels" => entries.max(usize::from(seed > 1)),
+            "a-server-comes-back" => disks.max(usize::from(seed > 1)),
             "which-replica-takes-over" => tokens.min(successions),
             _ => continue,
         };
         assert!(least > 0, "seed {seed}: {:?}", walk.truth.seen);
+    }
+}
+
+fn shows_what_it_names(file: &LessonFile) {
+    for seed in 1..=seeds::count_by_tier(1, 20) {
+        let source =
+            file.builtin().unwrap().source.replace("seed: 1 }", &format!("seed: {seed} }}"));
+        let warnings = hashslot_pages::sight_warnings(&Lesson::parse("t.md", &source).unwrap());
+        assert!(warnings.is_empty(), "seed {seed}: {warnings:#?}");
     }
 }
 
@@ -160,7 +176,7 @@ impl Walk {
         assert!(!self.is_drawn, "a request is refused under the chapter's own seed");
     }
 
-    fn assert_legible(&self) {
+    fn assert_legible(&mut self) {
         let shown = &self.shown;
         let redis = shown.picture.experiment.as_ref().and_then(|it| it.redis.as_ref());
         let sides = [(&shown.picture.stage, &shown.picture.scene)]
@@ -170,6 +186,11 @@ impl Walk {
         for (side, (stage, scene)) in sides.enumerate() {
             for size in SIZES {
                 let markup = self.draw(stage, scene, size, side == 1);
+                if side == 0 {
+                    let world = self.lab.pictured_player().unwrap().session().world();
+                    self.truth.check_cards(&markup, world);
+                }
+
                 let faults = Boxes::of(&markup).faults(size);
                 assert!(
                     faults.is_empty(),
@@ -197,6 +218,7 @@ impl Walk {
             Some(_) => plan.for_side(),
             None => plan,
         }
+        .for_text(shown.picture.named(), shown.picture.is_compared())
         .layout(size);
 
         let switches = Vec::from_iter(direct::switches(shown).into_iter().map(|(port, _)| port));
@@ -204,6 +226,8 @@ impl Walk {
             hides_slots: self.lesson.task(level.block).is_some_and(|task| task.hides_slots),
             shows_witnesses: true,
             cables: if is_redis { Vec::new() } else { direct::cables(shown) },
+            joins: if is_redis { Vec::new() } else { direct::joins(shown) },
+            has_doors: direct::has_doors(shown),
             ..TaskOverlay::default()
         };
         let staging = (&self.lesson.front.staging, layers);

@@ -5,12 +5,16 @@ use std::collections::BTreeMap;
 use hashslot_base::slot_of_key;
 use hashslot_lab::ViewState;
 use hashslot_node::Fact;
-use hashslot_sim::Session;
 use hashslot_sim::event::EventKind;
-use hashslot_sim::step::Port;
+use hashslot_sim::step::{DiskState, Port, Step};
+use hashslot_sim::{Level, Session, Trace, World};
+use hashslot_stage::markup::{Attribute, Element};
+use hashslot_stage::{EstimatedWidths, Markup};
 use hashslot_view::designs::Design;
-use hashslot_view::scene::things::{NodeTiles, Succession, TileState};
+use hashslot_view::scene::things::{Content, Delivery, NodeTiles, Succession, TileState};
 use hashslot_view::{ProcessStatus, RoleOnStage, owner_in};
+
+use super::overlap::Boxes;
 
 /// The most lost tiles of one node.
 const LOST_MAX: u64 = 128;
@@ -30,12 +34,30 @@ pub struct Seen {
     pub lost: usize,
     pub tokens: usize,
     pub successions: usize,
+    /// The places of tables.
+    pub entries: usize,
+    pub disks: usize,
 }
 
 fn has_key(session: &Session, port: u16, key: &str) -> bool {
     let world = session.world();
     let server = world.server(world.find(Port::new(port).unwrap()).unwrap()).unwrap();
     server.node.keyspace().get_stored(key.as_bytes()).is_some()
+}
+
+/// The texts within the elements that have `class`.
+fn texts_of(markup: &Markup, class: &str) -> Vec<String> {
+    let has_class = |element: &Element| {
+        let mut classes = element.attributes.iter().filter(|(name, _)| *name == Attribute::Class);
+        classes.any(|(_, value)| value.split(' ').any(|it| it == class))
+    };
+    match markup {
+        Markup::Element(element) if has_class(element) => Boxes::of(markup).into_texts(),
+        Markup::Element(Element { children: parts, .. }) | Markup::List(parts) => {
+            parts.iter().flat_map(|part| texts_of(part, class)).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 impl Truth {
@@ -51,6 +73,43 @@ impl Truth {
         }
         self.check_tokens(shown, session);
         self.check_crowns(shown);
+    }
+
+    /// A drawn table is the node's own, and a disk is what a restart would load.
+    pub fn check_cards(&mut self, markup: &Markup, world: &World) {
+        let card = match markup {
+            Markup::NodeCard(card) => card,
+            Markup::List(parts) => return parts.iter().for_each(|it| self.check_cards(it, world)),
+            Markup::Element(it) => {
+                return it.children.iter().for_each(|it| self.check_cards(it, world));
+            }
+            _ => return,
+        };
+        let port = Port::new(card.port).unwrap();
+        let drawn = Markup::from(card.image(&EstimatedWidths));
+        let own = world.node(port).unwrap();
+
+        let knows = |name: &String| {
+            own.peer_view(world.node(Port::parse(name).unwrap()).unwrap().id()).is_some()
+        };
+        let entries = [texts_of(&drawn, "member"), texts_of(&drawn, "added")].concat();
+        assert!(entries.iter().all(knows), "{port} does not know all of {entries:?}");
+        let gaps = texts_of(&drawn, "missing").len();
+        let others = Vec::from_iter(world.servers().map(|(_, it, _)| it).filter(|it| *it != port));
+        if entries.len() + gaps == others.len() {
+            assert_eq!(entries.len(), others.iter().filter(|it| knows(&it.to_string())).count());
+        }
+        self.seen.entries += entries.len() + gaps;
+
+        for label in texts_of(&drawn, "store").iter().filter(|it| it.starts_with("disk: ")) {
+            let (mut copy, mut trace) = (world.clone(), Trace::new(Level::Off));
+            copy.apply(&Step::Kill(port), &mut trace);
+            copy.apply(&Step::Restart { node: port, data: DiskState::Keep }, &mut trace);
+
+            let drawn: usize = label.split(' ').nth(1).unwrap().parse().unwrap_or(0);
+            assert_eq!(drawn, copy.node(port).unwrap().keyspace().len(), "the disk of {port}");
+            self.seen.disks += 1;
+        }
     }
 
     fn check_held(&mut self, shown: &ViewState, session: &Session, tiles: &NodeTiles) {
@@ -116,6 +175,10 @@ impl Truth {
                         && matches!(&event.kind, EventKind::Fact(fact) if **fact == vote)
                 });
                 assert!(was_cast, "{token:?} of {election:?}");
+
+                let (from, to) = (token.voter, election.candidate);
+                let arrow = Delivery { from, to, content: Content::Vote { epoch: election.epoch } };
+                assert!(shown.picture.scene.things.deliveries.contains(&arrow), "{arrow:?}");
                 self.seen.tokens += 1;
             }
         }

@@ -12,8 +12,8 @@ use hashslot_sim::Session;
 use hashslot_stage::geometry::{Rect, Size};
 use hashslot_stage::markup::{Attribute, Element};
 use hashslot_stage::{
-    Cover, EstimatedWidths, LayoutPlan, Markup, MeshPicture, Picture, Snapshot, Sources,
-    StageSetup, visible_messages,
+    Cover, EstimatedWidths, LayoutPlan, Markup, News, Picture, Snapshot, Sources, StageSetup,
+    visible_messages,
 };
 use hashslot_view::{Direction, Filter, Layer};
 
@@ -147,7 +147,14 @@ impl Viewer {
 
     /// Draws the cards.
     pub fn draw(&self, size: Size, cover: Option<&Cover>) -> Part {
-        let (setup, snapshot) = (StageSetup::of(&self.lesson, false), self.snapshot());
+        self.draw_with(size, cover, None)
+    }
+
+    /// Draws the ring if there is `news`, and else the columns.
+    fn draw_with(&self, size: Size, cover: Option<&Cover>, news: Option<News>) -> Part {
+        let (mut setup, snapshot) = (StageSetup::of(&self.lesson, false), self.snapshot());
+        setup.layers =
+            setup.layers.iter().filter(|&it| it != Layer::Mesh || news.is_some()).collect();
         let framing = self.lesson.framing_at(self.shown.lesson.block);
         let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, setup.layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes));
@@ -155,6 +162,7 @@ impl Viewer {
         let sources = Sources {
             messages: &visible_messages(&self.shown.picture.scene, setup.layers),
             cover,
+            news,
             ..Sources::new(&snapshot, staging, &layout, &English, &EstimatedWidths)
         };
         Part::root(&Picture::of(&sources).draw(&sources).content)
@@ -176,15 +184,8 @@ impl Viewer {
         let ResponseKind::Mesh(mesh) = answer(&mut self.lab, Inspection::Mesh(None).into()) else {
             unreachable!()
         };
-        let picture = MeshPicture {
-            mesh: &*mesh?,
-            scene: Some(&self.shown.picture.scene),
-            size,
-            is_in_lab: true,
-            is_message_chosen: false,
-            span: Default::default(),
-        };
-        Some(Part::root(&picture.draw(&English, &EstimatedWidths).content))
+        let news = News { mesh: &*mesh?, is_message_chosen: false, span: Default::default() };
+        Some(self.draw_with(size, None, Some(news)))
     }
 }
 

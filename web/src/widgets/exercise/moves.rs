@@ -48,6 +48,14 @@ fn sentence(play: &Play) -> Option<Message> {
         (Gesture::CutBetween, Some(node), Object::Peer(peer)) => {
             message!("Cut the link between {node} and {peer}", node, peer = *peer)
         }
+        (Gesture::Mend, Some(node), Object::Peer(peer)) => {
+            message!("Mend the link between {node} and {peer}", node, peer = *peer)
+        }
+        (Gesture::Introduce, Some(node), Object::Peer(peer)) => {
+            message!("Introduce {node} to {peer}", node, peer = *peer)
+        }
+        (Gesture::ClosePort, Some(node), _) => message!("Close a port of {node}", node),
+        (Gesture::OpenPort, Some(node), _) => message!("Open a port of {node}", node),
         (Gesture::CutLink | Gesture::CutOff, Some(node), _) => message!("Cut {node} off", node),
         (Gesture::HandOver, ..) => message!("Hand the slot over"),
         (Gesture::Drain, Some(node), _) => message!("Give all slots of {node} away", node),

@@ -1,107 +1,76 @@
-//! The mesh in the lab. It is fetched for the shown moment, and only while its layer is on.
+//! The news that a ring follows. It is fetched for the shown moment, and only while it is drawn.
 
 use std::rc::Rc;
 
 use hashslot_base::SimDuration;
-use hashslot_stage::MeshPicture;
-use hashslot_stage::geometry::Size;
-use hashslot_view::mesh::{MessageId, NODES_MAX};
+use hashslot_stage::News;
+use hashslot_view::mesh::{Mesh, MessageId};
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::{BrowserFonts, Handlers, Hit};
-use crate::browser::locale::{self, t};
+use crate::browser::locale::t;
 use crate::lab::ViewState;
 use crate::lab::client::use_lab_client;
 use crate::lab::model::Action;
-use crate::lab::query::{self, use_answer};
-use crate::widgets::dock::RefreshKey;
+use crate::lab::query::{self, Answer, use_answer};
+use crate::widgets::dock::moment;
 
-/// Whether the shown nodes have a mesh. One node's view has none: it cannot see the others' tables.
-pub fn is_possible(shown: &ViewState) -> bool {
-    let stage = &shown.picture.stage;
-    stage.seen_by.is_none()
-        && !stage.ring.is_empty()
-        && (1..=NODES_MAX).contains(&stage.nodes.len())
+/// The cluster bus, and the message that the user has opened.
+pub struct Bus {
+    answer: Option<Rc<Answer<Option<Box<Mesh>>>>>,
+    opened: UseStateHandle<Option<MessageId>>,
+    /// Opens the message that an event has hit. Any other event closes the open one.
+    pub on_activate: Callback<Event>,
 }
 
-#[derive(Properties, PartialEq)]
-pub struct Props {
-    pub moment: RefreshKey,
-    /// The state whose moment is drawn; `None` while a prediction hides it.
-    pub shown: Option<Rc<ViewState>>,
-    pub size: Size,
-    pub is_playing: bool,
-    pub on_node: Callback<Hit>,
-}
-
-#[component]
-pub fn MeshStage(props: &Props) -> Html {
+/// Hook: the bus at the moment of `shown`, which is `None` while the picture follows no news.
+#[hook]
+pub fn use_bus(shown: Option<&ViewState>, is_playing: bool) -> Bus {
     let client = use_lab_client();
     let opened = use_state_eq(|| None::<MessageId>);
 
     // On a phone, an open message would cover what happens next.
     let setter = opened.setter();
-    use_effect_with(props.is_playing, move |&is_playing| {
+    use_effect_with(is_playing, move |&is_playing| {
         if is_playing {
             setter.set(None);
         }
     });
 
-    let response = use_answer(Some(query::mesh(*opened)), props.moment);
-    let Some(Ok(Some(mesh))) = response.as_deref() else { return Html::default() };
-
-    let picture = MeshPicture {
-        mesh,
-        scene: props.shown.as_ref().map(|shown| &shown.picture.scene),
-        size: props.size,
-        is_in_lab: true,
-        is_message_chosen: opened.is_some(),
-        span: SimDuration::ZERO,
-    };
-    let drawing = picture.draw(locale::current(), &BrowserFonts);
-
+    let answer = use_answer(shown.map(|_| query::mesh(*opened)), shown.map(moment));
     let setter = opened.setter();
-    let close = opened.map(|_| {
-        html! {
-            <button id="close-message" type="button" onclick={move |_| setter.set(None)}>
-                { t!("Close") }
-            </button>
-        }
-    });
-
-    // A click beside a message closes it.
-    let on_node = props.on_node.clone();
-    let activate = Callback::from(move |event: Event| {
-        let message = attribute(&event, "data-message").and_then(|id| MessageId::parse(&id));
-        opened.set(message);
+    let on_activate = Callback::from(move |event: Event| {
+        let message = message_at(&event);
+        setter.set(message);
         if message.is_some() {
-            client.dispatch(Action::Pause);
-        } else if let Some(Ok(port)) = attribute(&event, "data-port").map(|port| port.parse()) {
-            on_node.emit(Hit::Card(port));
-        }
-    });
-    let onclick = activate.reform(|event: MouseEvent| event.into());
-    let onkeydown = move |event: KeyboardEvent| {
-        if matches!(event.key().as_str(), "Enter" | " ") {
             event.prevent_default();
             event.stop_propagation();
-            activate.emit(event.into());
+            client.dispatch(Action::Pause);
         }
-    };
+    });
+    Bus { answer: answer.filter(|_| shown.is_some()), opened, on_activate }
+}
 
-    html! {
-        <>
-            <svg id="stage" class={drawing.class} viewBox={drawing.view_box} role="group"
-                aria-label={drawing.description} {onclick} {onkeydown}>
-                { Handlers::default().html(drawing.content) }
-            </svg>
-            { for close }
-        </>
+impl Bus {
+    pub fn news(&self) -> Option<News<'_>> {
+        let Some(Ok(Some(mesh))) = self.answer.as_deref() else { return None };
+        Some(News { mesh, is_message_chosen: self.opened.is_some(), span: SimDuration::ZERO })
+    }
+
+    /// Renders the button that closes the open message.
+    pub fn close_button(&self) -> Option<Html> {
+        let setter = self.opened.setter();
+        self.news().filter(|news| news.is_message_chosen).map(|_| {
+            html! {
+                <button id="close-message" type="button" onclick={move |_| setter.set(None)}>
+                    { t!("Close") }
+                </button>
+            }
+        })
     }
 }
 
-/// The value of an attribute of the event's target, or of its nearest ancestor that has it.
-fn attribute(event: &Event, name: &str) -> Option<String> {
-    event.target_dyn_into::<Element>()?.closest(&format!("[{name}]")).ok()??.get_attribute(name)
+fn message_at(event: &Event) -> Option<MessageId> {
+    let message = event.target_dyn_into::<Element>()?.closest("[data-message]").ok()??;
+    MessageId::parse(&message.get_attribute("data-message")?)
 }

@@ -53,7 +53,8 @@ pub fn Mirror(Props { side, original }: &Props) -> Html {
         let plan = LayoutPlan::of(&snapshot, &setup.founding, setup.needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes));
         let designs = shown.picture.experiment.as_ref().map(|it| it.designs).unwrap_or_default();
-        (shown, snapshot, layers, plan.for_side_beside(designs))
+        let plan = plan.for_side_beside(designs).for_text(shown.picture.named(), true);
+        (shown, snapshot, layers, plan)
     });
     let layout = use_memo(inputs.as_ref().map(|(.., plan)| plan.clone()).zip(size), |inputs| {
         inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))

@@ -50,7 +50,6 @@ use crate::lab::client::use_lab_client;
 use crate::lab::model::{Activity, Aliases, Pace, Playback, current_goal};
 use crate::lab::polling::live_status;
 use crate::lab::{Lesson, Redirected, ViewState};
-use crate::widgets::dock::moment;
 use canvas::{Animator, Canvas};
 pub use experiment::ExperimentPanel;
 pub use fonts::BrowserFonts;
@@ -58,7 +57,7 @@ pub use markup::{Handlers, Hit};
 pub use measure::{focus, use_size};
 pub use menus::OpenMenu;
 use menus::focus_node;
-use mesh::MeshStage;
+use mesh::use_bus;
 use node_drag::use_node_drag;
 use offers::Offers;
 use placement::PlacementPanel;
@@ -147,11 +146,17 @@ pub fn StagePanel(props: &Props) -> Html {
         let plan = LayoutPlan::of(&snapshot(shown), &setup.founding, needs, layers)
             .limited_to(framing.map_or(&[], |framing| &framing.nodes))
             .with_survival_panel(has_verdict || has_machines && !is_challenge && !is_projected);
-        if shown.picture.experiment.is_some() { plan.for_side() } else { plan }
+        match shown.picture.experiment {
+            Some(_) => plan.for_side().for_text(shown.picture.named(), shown.picture.is_compared()),
+            None => plan,
+        }
     });
     let layout = use_memo(plan.zip(size), |inputs| {
         inputs.as_ref().map(|(plan, size)| Rc::new(plan.layout(*size)))
     });
+    let follows_news = (*layout).as_ref().is_some_and(|layout| layout.follows_news());
+    let is_playing = props.motion != Playback::Paused;
+    let bus = use_bus(props.shown.as_deref().filter(|_| follows_news), is_playing);
     let question =
         found.zip(props.question).and_then(|((_, lesson), block)| prediction(lesson, block));
     let on_node = use_callback(offers.clone(), {
@@ -198,6 +203,7 @@ pub fn StagePanel(props: &Props) -> Html {
         cover: cover.as_ref(),
         highlights: &props.ringed,
         pointed: experiment::pointed(shown, false),
+        news: bus.news(),
         has_caches: needs.has_caches,
         alarmed: &survival::alarmed(survival.as_deref()),
         real_nodes: &real_nodes(&props.aliases, shown),
@@ -208,7 +214,10 @@ pub fn StagePanel(props: &Props) -> Html {
     };
     let picture = Picture::of(&sources);
     let (before, motion) = painted.replace((Some(shown.clone()), props.motion));
-    if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
+    if follows_news {
+        // The ring has its own dots, which can be opened.
+        sky.clear_messages();
+    } else if before.is_none_or(|before| !Rc::ptr_eq(&before, shown)) {
         start_sprites(&sky, shown, &picture, motion, props.pace);
     }
     if *flowing.borrow() != picture.lanes() {
@@ -223,10 +232,8 @@ pub fn StagePanel(props: &Props) -> Html {
     let is_chapter = props.lesson.as_ref().is_some_and(|lesson| lesson.has_experiments());
     let are_in_panel = layout.is_narrow() || is_chapter;
     let repairs = |is_here: bool| is_here.then(|| repairs::buttons(&shown.picture.stage, &client));
-    let can_mesh = offers.is_none() && !is_side && mesh::is_possible(shown);
-    // A partition is drawn as a line between the columns.
+    let can_mesh = !is_side && LayoutPlan::can_be_ring(&shown.picture.stage);
     let has_curtain = cover.as_ref().is_some_and(|cover| cover.curtain.is_some());
-    let is_mesh = can_mesh && layers.has(Layer::Mesh) && !*is_splitting && !has_curtain;
     let offers_mesh = can_mesh && (initial.has(Layer::Mesh) || Activity::of(shown).is_sandbox());
     let can_move_slots = offers.as_ref().is_some_and(|offers| offers.can_move_slots)
         || Activity::of(shown).is_sandbox() && !shown.picture.stage.ring.is_empty();
@@ -236,29 +243,34 @@ pub fn StagePanel(props: &Props) -> Html {
         Callback::from(move |which| open.set(Some(which)))
     });
     let on_ground = targets::on_click(shown, &client, on_target);
+    let (on_message, on_arrow) = (bus.on_activate.clone(), on_arrow_key(layout));
+    let onclick = move |click: MouseEvent| {
+        on_message.emit(click.clone().into());
+        on_ground.emit(click);
+    };
+    let on_message = bus.on_activate.clone();
+    let onkeydown = move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => on_message.emit(event.into()),
+        _ => on_arrow.emit(event),
+    };
     let placing = node_drag.on_down.is_some().then_some("placing");
     html! {
         <section class={classes!("stage", shown.picture.stage.seen_by.map(|_| "believed"))}
             aria-label={t!("Stage")} data-zoom={zoom.map(|zoom| zoom.to_string())} ref={root}>
-            if is_mesh {
-                <MeshStage moment={moment(shown)} size={layout.size} {on_node}
-                    shown={cover.is_none().then(|| shown.clone())}
-                    is_playing={props.motion != Playback::Paused} />
-            } else {
-                <Canvas sky={(*sky).clone()} size={layout.size} />
-                <svg id="stage" class={classes!(drawing.class, placing)}
-                    onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
-                    onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
-                    viewBox={drawing.view_box} role="group" aria-label={drawing.description}
-                    onkeydown={on_arrow_key(layout)} onclick={on_ground}>
-                    if !has_curtain { { targets::links(shown, layout) } }
-                    { handlers.html(drawing.content) }
-                </svg>
-            }
+            <Canvas sky={(*sky).clone()} size={layout.size} />
+            <svg id="stage" class={classes!(drawing.class, placing)}
+                onpointerdown={node_drag.on_down} onpointermove={node_drag.on_move}
+                onpointerup={node_drag.on_up} onpointercancel={node_drag.on_cancel}
+                viewBox={drawing.view_box} role="group" aria-label={drawing.description}
+                {onkeydown} {onclick}>
+                if !has_curtain { { targets::links(shown, layout) } }
+                { handlers.html(drawing.content) }
+            </svg>
+            { for bus.close_button() }
             if let Some(gesture) = props.taken {
                 <p class="taken" role="status">{ taken_text(gesture) }</p>
             }
-            if can_move_slots && !is_mesh && layout.bar.height() > 0.0 && props.taken.is_none() {
+            if can_move_slots && layout.bar.height() > 0.0 && props.taken.is_none() {
                 <SlotDrag shown={shown.clone()} layout={layout.clone()} selected={last_slot}
                     {on_select} />
             }

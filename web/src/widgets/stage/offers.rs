@@ -54,6 +54,8 @@ impl Offers {
             shows_witnesses: lesson.has_experiments(),
             invitations: Vec::new(),
             cables: direct::cables(shown),
+            joins: direct::joins(shown),
+            has_doors: direct::has_doors(shown),
         };
         let buttons = shown.ports.iter().map(button).collect();
         Some(Offers { buttons, last_slot, can_move_slots, can_place, overlay })

@@ -79,6 +79,7 @@ impl Shop {
             ReadFrom::Replicas if !customer.request.is_write => {
                 self.router.reader_of(customer.slot, customer.failure.map(|(node, _)| node), now)
             }
+            _ if customer.failure.is_none() => self.router.next_master_of(customer.slot),
             _ => self.router.master_of(customer.slot),
         };
         match customer.failure.filter(|&(failed, _)| failed == node) {
@@ -138,7 +139,9 @@ impl Shop {
         let Some(Call { node, customer, .. }) = self.calls.remove(&conn) else { return };
         let Some(customer) = customer else {
             self.pool.release(node, conn, out);
-            if self.router.on_map(&reply, node, &self.hosts, now) {
+            if self.polled.take_if(|polled| *polled == node).is_some() {
+                self.router.on_poll(&reply, node, &self.hosts);
+            } else if self.router.on_map(&reply, node, &self.hosts, now) {
                 for customer in std::mem::take(&mut self.parked) {
                     self.route(customer, now, out);
                 }

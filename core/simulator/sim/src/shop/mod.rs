@@ -116,6 +116,8 @@ pub struct Shop {
     calls: BTreeMap<ConnId, Call>,
     /// The customers who wait for the next slot map.
     parked: Vec<Customer>,
+    /// The node whose map is being polled, under [`MapRefresh::Mixed`].
+    polled: Option<Endpoint>,
     written_bytes: u64,
     pub(crate) hosts: Hosts,
     pub(crate) design: DesignRole,
@@ -135,6 +137,7 @@ impl Shop {
             pool: Pool::default(),
             calls: BTreeMap::new(),
             parked: Vec::new(),
+            polled: None,
             written_bytes: 0,
             hosts: Hosts::default(),
             design: DesignRole::default(),
@@ -234,7 +237,7 @@ impl Shop {
 
     fn refresh_due(&self) -> Option<Time> {
         let is_awaited = !self.parked.is_empty();
-        let is_wanted = self.settings.map == MapRefresh::Periodic || self.router.doubts_map();
+        let is_wanted = self.settings.map != MapRefresh::Lazy || self.router.doubts_map();
         (is_awaited || is_wanted && self.is_open()).then(|| self.router.refresh_due(is_awaited))
     }
 
@@ -259,7 +262,12 @@ impl Shop {
             self.arrivals.close(now);
         }
         if self.refresh_due().is_some_and(|due| due <= now) {
-            let node = self.router.begin_refresh(!self.parked.is_empty(), now);
+            let is_needed = !self.parked.is_empty() || self.router.doubts_map();
+            let is_poll = self.settings.map == MapRefresh::Mixed && !is_needed;
+            self.polled = is_poll.then(|| self.router.begin_poll(now));
+
+            let is_awaited = !self.parked.is_empty();
+            let node = self.polled.unwrap_or_else(|| self.router.begin_refresh(is_awaited, now));
             self.call(node, None, now, out);
         }
     }

@@ -22,6 +22,12 @@ const BURST: SimDuration = SimDuration::from_secs(1);
 #[derive(Clone, Debug, Default)]
 pub(super) struct Router {
     pub map: SlotCache,
+    /// The latest polled map that differs from `map`.
+    rival: Option<SlotCache>,
+    /// The number of polls so far, which selects the next node to poll.
+    polls: usize,
+    /// Whether the last new customer followed `rival`.
+    was_rivals_turn: bool,
     /// Whether a node has replied to CLUSTER SLOTS since the opening.
     pub is_ready: bool,
     shards: ReadBalancer,
@@ -77,8 +83,33 @@ impl Router {
                 self.sources.push(node);
             }
         }
-        self.map = map;
+        (self.map, self.rival) = (map, None);
         true
+    }
+
+    /// Returns the next node to poll for its map.
+    pub fn begin_poll(&mut self, now: Time) -> Endpoint {
+        self.polls += 1;
+        self.asked_at = Some(now);
+        self.sources[self.polls % self.sources.len()]
+    }
+
+    /// Takes the reply to a poll.
+    pub fn on_poll(&mut self, reply: &Reply, from: Endpoint, hosts: &Hosts) {
+        let map = SlotCache::resolving(reply, from, hosts);
+        if let Some(map) = map.filter(|map| !map.is_empty() && *map != self.map) {
+            self.rival = Some(map);
+        }
+    }
+
+    /// The master for a new customer, who follows the rival map every second time.
+    pub fn next_master_of(&mut self, slot: Slot) -> Endpoint {
+        let own = self.master_of(slot);
+        let rival = self.rival.as_ref().and_then(|rival| rival.owner(slot));
+        let Some(rival) = rival.filter(|&rival| rival != own) else { return own };
+
+        self.was_rivals_turn = !self.was_rivals_turn;
+        if self.was_rivals_turn { rival } else { own }
     }
 
     pub fn on_failure(&mut self, node: Endpoint) {

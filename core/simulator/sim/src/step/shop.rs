@@ -60,6 +60,9 @@ pub enum MapRefresh {
     Periodic,
     /// Only after an error or a redirect, so it keeps using a replaced master that answers.
     Lazy,
+    /// Like `Lazy`, but it also polls the nodes in turn, and every second customer follows a map
+    /// that differs. So both masters of a split brain have customers.
+    Mixed,
 }
 
 impl ShopStep {
@@ -102,6 +105,7 @@ impl ShopStep {
             ShopStep::Capacity(None) => f.write_str("capacity none"),
             ShopStep::Map(MapRefresh::Periodic) => f.write_str("map periodic"),
             ShopStep::Map(MapRefresh::Lazy) => f.write_str("map lazy"),
+            ShopStep::Map(MapRefresh::Mixed) => f.write_str("map mixed"),
         }
     }
 }
@@ -125,8 +129,12 @@ const ACTIONS: [(&str, &str, Parser<ShopStep>); 9] = [
         scan.choice("role", &roles).map(ShopStep::Reads)
     }),
     ("capacity", " RATE/s|none", |scan| or_none(scan, rate).map(ShopStep::Capacity)),
-    ("map", " periodic|lazy", |scan| {
-        let ways = [("periodic", MapRefresh::Periodic), ("lazy", MapRefresh::Lazy)];
+    ("map", " periodic|lazy|mixed", |scan| {
+        let ways = [
+            ("periodic", MapRefresh::Periodic),
+            ("lazy", MapRefresh::Lazy),
+            ("mixed", MapRefresh::Mixed),
+        ];
         scan.choice("way", &ways).map(ShopStep::Map)
     }),
 ];

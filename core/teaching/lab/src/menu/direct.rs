@@ -5,6 +5,7 @@
 //! | a power switch | stops its node, or starts it |
 //! | a cable | cuts it |
 //! | the gap in a cable | mends it |
+//! | the dotted line between two nodes of a ring | introduces them |
 //!
 //! A click on a card only opens its menu, in which the keyboard finds these moves too.
 
@@ -13,6 +14,9 @@ use hashslot_view::ProcessStatus;
 
 use super::{Effect, Item, network, task};
 use crate::ViewState;
+
+const CUTS: [Gesture; 2] = [Gesture::CutLink, Gesture::CutBetween];
+const JOINS: [Gesture; 2] = [Gesture::Mend, Gesture::Introduce];
 
 /// The nodes that have a power switch, each with the move of that switch.
 pub fn switches(shown: &ViewState) -> Vec<(u16, Move)> {
@@ -31,7 +35,17 @@ pub fn switches(shown: &ViewState) -> Vec<(u16, Move)> {
 
 /// The ends of the cables that a task lets the learner cut, in ascending order.
 pub fn cables(shown: &ViewState) -> Vec<(u16, u16)> {
-    task::cables(shown).into_iter().map(|(ends, _)| ends).collect()
+    task::cables(shown, CUTS).into_iter().map(|(ends, _)| ends).collect()
+}
+
+/// The pairs of nodes that a task lets the learner join: by a mended cable, or by an introduction.
+pub fn joins(shown: &ViewState) -> Vec<(u16, u16)> {
+    task::cables(shown, JOINS).into_iter().map(|(ends, _)| ends).collect()
+}
+
+/// Whether a task lets the learner close or open a port.
+pub fn has_doors(shown: &ViewState) -> bool {
+    task::plays(shown).any(|(play, _)| matches!(play.object, Object::Service(_)))
 }
 
 /// The move of a click on the cable between two nodes, or on its gap.
@@ -45,11 +59,17 @@ pub fn on_cable(shown: &ViewState, (one, other): (u16, u16)) -> Option<Move> {
     let ends = (one.min(other), one.max(other));
     let cuts = stage.faults.iter().filter(|fault| fault.is_cut);
     let cuts = Vec::from_iter(cuts.map(|cut| (cut.from.min(cut.to), cut.from.max(cut.to))));
+    let offered = |gestures: [Gesture; 2]| {
+        task::cables(shown, gestures).into_iter().find(|(it, _)| *it == ends).map(|(_, what)| what)
+    };
     if !cuts.contains(&ends) {
-        return task::cables(shown).into_iter().find(|(it, _)| *it == ends).map(|(_, what)| what);
+        return offered(JOINS).or_else(|| offered(CUTS));
+    }
+    if let Some(mend) = offered([Gesture::Mend; 2]) {
+        return Some(mend);
     }
 
-    // The only repair that a task can offer ends every cut, and a gap must mend no other.
+    // Healing ends every cut, and a gap must mend no other.
     if cuts.iter().any(|cut| *cut != ends) {
         return None;
     }
@@ -60,7 +80,7 @@ pub fn on_cable(shown: &ViewState, (one, other): (u16, u16)) -> Option<Move> {
 /// Whether a switch or a cable does the same as `item`.
 pub fn covers(item: &Item) -> bool {
     let Effect::Play(Move::Gesture(play)) = &item.effect else { return false };
-    is_switch(play.gesture) || matches!(play.gesture, Gesture::CutLink | Gesture::CutBetween)
+    is_switch(play.gesture) || CUTS.contains(&play.gesture) || JOINS.contains(&play.gesture)
 }
 
 fn is_switch(gesture: Gesture) -> bool {

@@ -2,6 +2,7 @@
 
 use hashslot_lesson::format::{Gesture, Object, Play};
 use hashslot_message::{Arg, Message, message};
+use hashslot_node::Service;
 
 use super::{Effect, Item};
 
@@ -16,6 +17,10 @@ pub fn name(gesture: Gesture) -> Message {
         Gesture::Start => message!(context "node": "Start"),
         Gesture::CutLink => message!("Cut the link"),
         Gesture::CutBetween => message!("Cut a link"),
+        Gesture::Mend => message!("Mend a link"),
+        Gesture::Introduce => message!("Introduce"),
+        Gesture::ClosePort => message!("Close a port"),
+        Gesture::OpenPort => message!("Open a port"),
         Gesture::CutOff => message!("Cut off from all"),
         Gesture::Heal => message!("Repair the network"),
         Gesture::MoveKey => message!("Move a key"),
@@ -44,6 +49,16 @@ pub(super) fn of(play: Play) -> Item {
         (_, Object::Master(master)) => {
             message!("Become a replica of {master}", master = Arg::Node(master.number()))
         }
+        (Gesture::Mend, Object::Peer(peer)) => {
+            message!("Mend the link to {peer}", peer = Arg::Node(peer.number()))
+        }
+        (Gesture::Introduce, Object::Peer(peer)) => {
+            message!("Introduce it to {peer}", peer = Arg::Node(peer.number()))
+        }
+        (Gesture::ClosePort, Object::Service(Service::Client)) => message!("Close its usual port"),
+        (Gesture::ClosePort, _) => message!("Close its bus port"),
+        (Gesture::OpenPort, Object::Service(Service::Client)) => message!("Open its usual port"),
+        (Gesture::OpenPort, _) => message!("Open its bus port"),
         (_, Object::Peer(peer)) => {
             message!("Cut the link to {peer}", peer = Arg::Node(peer.number()))
         }
@@ -64,6 +79,7 @@ pub(super) fn of(play: Play) -> Item {
         Gesture::Replicate => item.or(message!("Choose")).by("CLUSTER REPLICATE"),
         Gesture::Drain | Gesture::Remove => item.or(message!("Choose")),
         Gesture::CutLink | Gesture::CutBetween => item.or(message!("Cut")),
+        Gesture::Introduce => item.by("CLUSTER MEET"),
         Gesture::CutOff => item.or(message!("Cut")).common(),
         Gesture::MoveKey => item.or(message!("Move")).by("MIGRATE").common(),
         Gesture::HandOver => item.or(message!("Hand over")).by("CLUSTER SETSLOT").common(),

@@ -27,10 +27,10 @@ pub fn of_node(shown: &ViewState, port: u16, selection: Option<&Selection>) -> V
     items
 }
 
-/// The cables that the task lets the learner cut, each by its ends in ascending order.
-pub(super) fn cables(shown: &ViewState) -> Vec<((u16, u16), Move)> {
+/// The cables on which the task offers one of the `gestures`, each by its ends in ascending order.
+pub(super) fn cables(shown: &ViewState, gestures: [Gesture; 2]) -> Vec<((u16, u16), Move)> {
     let mut cables: Vec<((u16, u16), Move)> = Vec::new();
-    for (play, offer) in plays(shown) {
+    for (play, offer) in plays(shown).filter(|(play, _)| gestures.contains(&play.gesture)) {
         let Some(node) = play.node.map(Port::number) else { continue };
         let role = Nodes(shown).find(node).map(|node| node.role);
         let peer = match (play.gesture, &play.object, role) {

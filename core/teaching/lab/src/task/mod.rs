@@ -6,6 +6,7 @@ mod requests;
 mod state;
 mod workshop;
 
+pub(crate) use playback::DECISION_MS;
 pub use requests::TaskRequest;
 pub use state::{Ran, TaskState};
 pub use workshop::WorkshopState;

@@ -6,7 +6,8 @@ use hashslot_base::{SimDuration, Time};
 use hashslot_lesson::STEP_GAP;
 use hashslot_lesson::task::{Action, ActionKind};
 use hashslot_node::Fact;
-use hashslot_sim::event::EventKind;
+use hashslot_sim::World;
+use hashslot_sim::event::{Event, EventKind};
 use hashslot_sim::step::{ShopStep, Step};
 use hashslot_view::Milestone;
 
@@ -20,12 +21,16 @@ const RESHARD_FRAMES: u64 = 12;
 /// The most frames of a challenge's day, and of any other action.
 const DAY_FRAMES_MAX: u64 = 64;
 const MOVE_FRAMES_MAX: u64 = 36;
+/// The most frames of a wait that the learner has watched before.
+const SEEN_FRAMES_MAX: u64 = 8;
 /// The least simulated time between two frames.
 const STRIDE_MIN: SimDuration = SimDuration::from_millis(125);
 /// The display time of a beat while time flows, and the most for all beats of a clip, in ms. With
 /// its frames, a day takes at most 14 s, which leaves a slow computer 6 s for drawing.
 const HOLD_MS: u32 = 900;
 const HOLDS_MAX_MS: u32 = 7_500;
+/// The display time of a message that decides an experiment: a vote, or a ping with news.
+pub(crate) const DECISION_MS: u32 = 2_000;
 
 /// The part of the run that is played in one go.
 pub(super) struct Clip {
@@ -34,6 +39,8 @@ pub(super) struct Clip {
     stride: Option<SimDuration>,
     /// The trace position and the time of each event at which playback dwells.
     beats: Vec<(usize, Time)>,
+    /// The times of the deciding messages.
+    decisions: Vec<Time>,
 }
 
 impl Clip {
@@ -43,8 +50,11 @@ impl Clip {
         (self.stride.is_some() || !self.beats.is_empty()).then_some(Time::from_micros(before))
     }
 
-    /// The display time of the frame at `at`, if time flows.
+    /// The display time of the frame at `at`, if time flows or a message decides.
     pub fn frame_ms(&self, at: Time) -> Option<u32> {
+        if self.decisions.contains(&at) {
+            return Some(DECISION_MS.min(HOLDS_MAX_MS / self.decisions.len() as u32));
+        }
         self.stride.map(|_| match self.beats.iter().any(|beat| beat.1 == at) {
             true => HOLD_MS.min(HOLDS_MAX_MS / self.beats.len() as u32),
             false => FRAME_MS,
@@ -98,21 +108,52 @@ impl Workspace {
         let has_countdown = (self.milestones[session.current()].all().iter())
             .any(|(at, moment)| *moment == Milestone::Pfail && events.contains(at));
         let adds_node = first.steps.iter().any(|done| matches!(done.step, Step::AddNode(_)));
+        let decisions = if is_experiment { self.decisions(events.clone()) } else { Vec::new() };
         if has_countdown || has_customers && (is_challenge || is_experiment || !adds_node) {
             let is_day = last.kind == ActionKind::Day || actions.len() > 1;
-            let frames = if is_day { DAY_FRAMES_MAX } else { MOVE_FRAMES_MAX };
+            let frames = match is_day {
+                true => DAY_FRAMES_MAX,
+                false if !has_customers && self.was_seen(first) => SEEN_FRAMES_MAX,
+                false => MOVE_FRAMES_MAX,
+            };
             let stride = Some(part(length, frames).max(STRIDE_MIN));
-            return Some(Clip { span, stride, beats: self.beats(actions, events) });
+            return Some(Clip { span, stride, beats: self.beats(actions, events), decisions });
         }
         if first.moved_keys.is_some() {
             let stride = Some(part(first.span.1.since(span.start), RESHARD_FRAMES));
-            return Some(Clip { span: span.start..first.span.1, stride, beats: Vec::new() });
+            return Some(Clip {
+                span: span.start..first.span.1,
+                stride,
+                beats: Vec::new(),
+                decisions,
+            });
         }
         let is_instant = adds_node || first.follows_redirects();
         let mut beats = if is_instant { Vec::new() } else { self.beats(actions, events) };
         // The end of the run shows the same as the last beat.
         beats.pop();
-        Some(Clip { span, stride: None, beats })
+        Some(Clip { span, stride: None, beats, decisions })
+    }
+
+    /// Whether an earlier task has played the steps of `action`.
+    fn was_seen(&self, action: &Action) -> bool {
+        let steps = |it: &Action| Vec::from_iter(it.steps.iter().map(|done| done.step.clone()));
+        let mut earlier = self.player.actions().iter().filter(|other| other.block < action.block);
+        earlier.any(|other| steps(other) == steps(action))
+    }
+
+    /// The times at which a vote is cast, or gossip brings a new name, among `events`. Customers
+    /// would wait meanwhile, so a run with a shop has none.
+    pub(crate) fn decisions(&self, events: Range<usize>) -> Vec<Time> {
+        let session = self.player.session();
+        let events = events.filter(|_| session.world().shop().is_none());
+        let mut times: Vec<Time> = events
+            .filter_map(|position| session.trace().get(position))
+            .filter(|event| is_decision(session.world(), event))
+            .map(|event| event.at)
+            .collect();
+        times.dedup();
+        times
     }
 
     /// The faults, milestones and votes among `events`, and the learner's commands and replies.
@@ -130,7 +171,8 @@ impl Workspace {
             let is_beat = match &event.kind {
                 EventKind::Step(step) => caption::of_fault(step).is_some(),
                 EventKind::Client(_) => moments.is_story(position) && is_typed(event.at),
-                EventKind::Fact(fact) if is_vote(fact) || has_gossip && is_gossip(fact) => true,
+                EventKind::Fact(fact) if is_vote(fact) => true,
+                _ if has_gossip && is_decision(session.world(), event) => true,
                 EventKind::Fact(_) | EventKind::Hazard(_) => {
                     moments.all().iter().any(|&(at, moment)| at == position && is_shown(moment))
                 }
@@ -162,8 +204,16 @@ fn is_vote(fact: &Fact) -> bool {
     matches!(fact, Fact::VoteGranted { .. } | Fact::VoteReceived { .. })
 }
 
-fn is_gossip(fact: &Fact) -> bool {
-    matches!(fact, Fact::PeerLearned { from: Some(_), .. })
+fn is_decision(world: &World, event: &Event) -> bool {
+    let EventKind::Fact(fact) = &event.kind else { return false };
+    match **fact {
+        Fact::VoteGranted { .. } => true,
+        // A new node learns of all the old ones, which is no news to the cluster.
+        Fact::PeerLearned { peer, from: Some(_) } => {
+            world.servers().any(|(actor, _, it)| it.node.id() == peer && actor > event.id.owner)
+        }
+        _ => false,
+    }
 }
 
 fn is_shown(moment: Milestone) -> bool {

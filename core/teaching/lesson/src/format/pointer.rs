@@ -44,9 +44,27 @@ pub enum Pointer {
     Witnesses,
     /// The shop, with its counts.
     Shop,
+    /// The ways on which gossip has brought a new name.
+    News,
+    /// The pings whose sender the receiver does not know.
+    Stranger,
+    /// The ways on which masters have reported a suspicion.
+    Reports,
+    /// The tables that lack a member.
+    Tables,
+    /// The ports of the nodes that have a closed one.
+    Doors,
+    /// The votes of the candidates.
+    Votes,
+    /// The waits of the replicas before they ask for votes.
+    Countdown,
+    /// The disk of the master of the harmed shard.
+    Disk,
+    /// The backlog of that master.
+    Backlog,
 }
 
-const NAMES: [(&str, Pointer); 15] = [
+const NAMES: [(&str, Pointer); 24] = [
     ("master", Pointer::Master),
     ("replica", Pointer::Replica),
     ("link", Pointer::Link),
@@ -62,6 +80,15 @@ const NAMES: [(&str, Pointer); 15] = [
     ("failure", Pointer::Failure),
     ("witnesses", Pointer::Witnesses),
     ("shop", Pointer::Shop),
+    ("news", Pointer::News),
+    ("stranger", Pointer::Stranger),
+    ("reports", Pointer::Reports),
+    ("tables", Pointer::Tables),
+    ("doors", Pointer::Doors),
+    ("votes", Pointer::Votes),
+    ("countdown", Pointer::Countdown),
+    ("disk", Pointer::Disk),
+    ("backlog", Pointer::Backlog),
 ];
 
 impl Pointer {

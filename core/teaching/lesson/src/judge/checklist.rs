@@ -163,6 +163,7 @@ fn name_of(measure: Measure) -> Message {
         Measure::MastersWithoutKeys => message!("Masters without keys"),
         Measure::MastersWithoutReplica => message!("Masters without a replica"),
         Measure::Failovers => message!("Replicas that became masters"),
+        Measure::Votes => message!("Votes that were cast"),
         Measure::CutLinks => message!("Links that are cut"),
         Measure::OpenSlots => message!("Slots that are still open"),
         Measure::Machines => message!("Machines in use"),

@@ -52,7 +52,13 @@ impl Evidence<'_> {
                 count(masters().filter(|(_, node)| !has_replica(world, node)))
             }
             Measure::StoppedReplicas => count(stopped().filter(|(.., it)| !it.node.is_master())),
-            Measure::Failovers => self.promotions(),
+            Measure::Failovers => self.count_facts(|fact| {
+                matches!(
+                    fact,
+                    Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. }
+                )
+            }),
+            Measure::Votes => self.count_facts(|fact| matches!(fact, Fact::VoteGranted { .. })),
             Measure::CutLinks => cut_links(world),
             Measure::OpenSlots => open_slots(world),
             Measure::Machines => {
@@ -100,19 +106,14 @@ impl Evidence<'_> {
         }
     }
 
-    /// Counts the promotions after the exercise's start. One at that very instant is what its
+    /// Counts the facts of a kind after the exercise's start. One at that very instant is what its
     /// set-up has waited for.
-    fn promotions(&self) -> u64 {
+    fn count_facts(&self, is_meant: fn(&Fact) -> bool) -> u64 {
         let Some(began) = self.counters.began else { return 0 };
         let trace = self.session.trace();
         let events = trace.from(trace.at(began)).take_while(|it| it.at <= self.world.now());
 
-        count(events.filter(|event| event.at > began).filter_map(fact_of).filter(|fact| {
-            matches!(
-                fact,
-                Fact::BecameMaster { .. } | Fact::Reassigned { how: Reassignment::Leads, .. }
-            )
-        }))
+        count(events.filter(|event| event.at > began).filter_map(fact_of).filter(|it| is_meant(it)))
     }
 }
 

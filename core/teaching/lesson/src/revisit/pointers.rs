@@ -2,8 +2,8 @@
 
 use hashslot_sim::Session;
 use hashslot_sim::step::Port;
-use hashslot_view::scene::scene;
-use hashslot_view::scene::things::{Belief, NodeTiles, Pointed, Things, TileState};
+use hashslot_view::scene::things::{Belief, CardPart, Content, NodeTiles, Pointed, TileState};
+use hashslot_view::scene::{Candidacy, NodeScene, Scene, scene};
 use hashslot_view::{Milestones, NodeOnStage, ProcessStatus, RoleOnStage, Stage, stage};
 
 use crate::format::{Pointer, Roles};
@@ -21,10 +21,7 @@ pub fn resolve(
 
     let mut all = Vec::new();
     for &pointer in pointers {
-        let found = match pointer {
-            Pointer::Shop => Vec::from_iter(scene.shop.as_ref().map(|_| Pointed::Shop)),
-            _ => things_of(pointer, roles, &stage, &scene.things),
-        };
+        let found = things_of(pointer, roles, &stage, &scene);
         if found.is_empty() {
             return Err(pointer);
         }
@@ -33,12 +30,8 @@ pub fn resolve(
     Ok(all)
 }
 
-fn things_of(
-    pointer: Pointer,
-    roles: Option<Roles>,
-    stage: &Stage,
-    things: &Things,
-) -> Vec<Pointed> {
+fn things_of(pointer: Pointer, roles: Option<Roles>, stage: &Stage, scene: &Scene) -> Vec<Pointed> {
+    let things = &scene.things;
     let master = roles.map(|roles| roles.master.number());
     let replica = roles.and_then(|roles| roles.replica).map(Port::number);
 
@@ -53,6 +46,14 @@ fn things_of(
     let bubbles = |is_meant: fn(&Belief) -> bool| {
         let meant = things.beliefs.iter().filter(|(_, belief)| is_meant(belief));
         meant.map(|&(port, _)| Pointed::Bubble(port)).collect()
+    };
+    let deliveries = |is_meant: fn(Content) -> bool| {
+        let meant = things.deliveries.iter().filter(|it| is_meant(it.content));
+        meant.map(|it| Pointed::Delivery(it.from, it.to)).collect()
+    };
+    let parts = |part: CardPart, is_meant: &dyn Fn(&NodeScene) -> bool| {
+        let meant = scene.nodes.iter().filter(|node| is_meant(node));
+        meant.map(|node| Pointed::Part(node.port, part)).collect()
     };
 
     let is_running = |node: &NodeOnStage| node.truth != ProcessStatus::Gone;
@@ -83,6 +84,23 @@ fn things_of(
         }),
         Pointer::Failure => bubbles(|it| matches!(it, Belief::HasFailed { .. })),
         Pointer::Witnesses => bubbles(|it| matches!(it, Belief::Hears { .. })),
-        Pointer::Shop => Vec::new(),
+        Pointer::Shop => Vec::from_iter(scene.shop.as_ref().map(|_| Pointed::Shop)),
+
+        Pointer::News => deliveries(|it| matches!(it, Content::News { .. })),
+        Pointer::Stranger => deliveries(|it| it == Content::Ignored),
+        Pointer::Reports => deliveries(|it| matches!(it, Content::Suspicion { .. })),
+
+        Pointer::Tables => parts(CardPart::Table, &|it| {
+            (1..stage.nodes.len() - 1).contains(&it.opinions.knows.len())
+        }),
+        Pointer::Doors => {
+            parts(CardPart::Doors, &|it| it.access.is_closed || it.access.is_bus_closed)
+        }
+        Pointer::Votes => parts(CardPart::Votes, &|it| things.election_of(it.port).is_some()),
+        Pointer::Countdown => parts(CardPart::Countdown, &|it| {
+            matches!(it.opinions.candidacy, Some(Candidacy::Waiting { .. }))
+        }),
+        Pointer::Disk => parts(CardPart::Disk, &|it| Some(it.port) == master),
+        Pointer::Backlog => parts(CardPart::Backlog, &|it| Some(it.port) == master),
     }
 }

@@ -1,7 +1,7 @@
 //! The moves that a task offers in a world. The page, solutions and simulated players share them.
 
 use hashslot_base::{SLOT_COUNT, Slot, quote_arg};
-use hashslot_node::Node;
+use hashslot_node::{Node, Service};
 use hashslot_sim::World;
 use hashslot_sim::step::{ClientName, Port, Step};
 use hashslot_view::is_stranger;
@@ -188,6 +188,22 @@ impl Board<'_> {
                 plain_if(cut + 1 < roles.ports().count())
             }
             Gesture::CutBetween => roles.peers_of(port, node).map(Object::Peer).collect(),
+            Gesture::Mend => roles.cut_from(port).map(Object::Peer).collect(),
+            Gesture::Introduce => {
+                let is_unknown = |(other, peer): &(Port, &Node)| {
+                    *other != port && node.peer_view(peer.known_as()).is_none()
+                };
+                roles.live().filter(is_unknown).map(|(other, _)| Object::Peer(other)).collect()
+            }
+            Gesture::ClosePort | Gesture::OpenPort => {
+                let fits =
+                    |it: &Service| roles.is_closed(port, *it) == (gesture == Gesture::OpenPort);
+                [Service::Client, Service::Bus]
+                    .into_iter()
+                    .filter(fits)
+                    .map(Object::Service)
+                    .collect()
+            }
             Gesture::FailOver => plain_if(!node.is_master()),
             Gesture::Drain => plain_if((1..SLOT_COUNT).contains(&owned)),
             Gesture::Remove => plain_if(is_spare_member),

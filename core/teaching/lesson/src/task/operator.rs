@@ -7,7 +7,7 @@ use std::net::SocketAddrV4;
 
 use hashslot_base::{SimDuration, Slot, quote_arg};
 use hashslot_node::{Open, Opinion};
-use hashslot_sim::step::{Port, Step};
+use hashslot_sim::step::{AddressStep, Port, Step};
 use hashslot_sim::{Level, Trace, World};
 use hashslot_view::{RoleOnStage, is_stranger};
 
@@ -19,6 +19,9 @@ use crate::{Refusal, refusal};
 
 /// The time allowed for a node to exit on SIGTERM. A master first waits for its replicas' offsets.
 pub(super) const SHUTDOWN_WAIT: SimDuration = SimDuration::from_millis(500);
+
+/// The time for a handshake, in which each node connects at its next tick of 100 ms.
+const HANDSHAKE_WAIT: SimDuration = SimDuration::from_millis(250);
 
 /// Builds the steps of moves in one world.
 #[derive(Clone, Copy)]
@@ -95,6 +98,11 @@ impl<'a> Operator<'a> {
             (AddReplica, Some(master), _) => return self.add(Some(master)),
             (Place, Some(node), Object::Machine(name)) => return Some(self.place(node, name)),
             (FailOver, Some(node), _) => return Some(self.fail_over(node)),
+            (Introduce, Some(node), &Object::Peer(peer)) => {
+                let address = self.roles().address(peer)?;
+                let meet = format!("{node}> CLUSTER MEET {} {}", address.ip(), address.port());
+                return Some(vec![meet, format!("$ run {HANDSHAKE_WAIT}")]);
+            }
             (HandOver, Some(source), _) => {
                 let (slot, target) = self.migration_of(source)?;
                 // The target must learn it first.
@@ -110,6 +118,13 @@ impl<'a> Operator<'a> {
             (Heal, ..) => "$ heal".to_owned(),
             (CutOff, Some(node), _) => self.cut_off(node),
             (CutBetween, Some(node), Object::Peer(peer)) => format!("$ cut {node} <-> {peer}"),
+            (Mend, Some(node), Object::Peer(peer)) => format!("$ heal {node} <-> {peer}"),
+            (ClosePort, Some(node), &Object::Service(service)) => {
+                Step::Address(AddressStep::Close { node, only: Some(service) }).to_string()
+            }
+            (OpenPort, Some(node), &Object::Service(service)) => {
+                Step::Address(AddressStep::Open { node, only: Some(service) }).to_string()
+            }
             (CutLink, Some(node), _) => {
                 format!("$ cut {} <-> {node}", self.roles().master_of(self.world.node(node)?)?)
             }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 
 use hashslot_base::{NodeId, Slot};
-use hashslot_node::Node;
+use hashslot_node::{Node, Service};
 use hashslot_sim::World;
 use hashslot_sim::actor::Process;
 use hashslot_sim::step::{Name, Port};
@@ -67,6 +67,17 @@ impl<'a> Roles<'a> {
             move |other: &Node| own.is_none() || other.is_master() || other.master() == own;
         let peers = self.live().filter(move |(_, other)| matters(other));
         peers.map(|(other, _)| other).filter(move |&other| other != port && !is_cut(other))
+    }
+
+    /// The nodes to which the path from `node` is cut.
+    pub fn cut_from(self, node: Port) -> impl Iterator<Item = Port> {
+        let faults = hashslot_view::stage(self.0).faults.into_iter();
+        let cuts = faults.filter(move |fault| fault.is_cut && fault.from == node.number());
+        cuts.filter_map(|cut| Port::new(cut.to))
+    }
+
+    pub fn is_closed(self, node: Port, service: Service) -> bool {
+        self.0.find(node).is_some_and(|actor| self.0.network().paths().is_closed(actor, service))
     }
 
     /// The sender of each path that is cut.

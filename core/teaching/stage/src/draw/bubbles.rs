@@ -14,7 +14,8 @@ const TAIL: f64 = 6.0;
 const RING_RADIUS: f64 = 6.0;
 
 pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
-    if layout.density != Density::Cards {
+    // In a ring, a bubble would cover cables, so beliefs are rows.
+    if layout.density != Density::Cards || layout.is_ring {
         return Markup::default();
     }
 
@@ -29,6 +30,7 @@ pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
     let bubble = |(port, words): &(u16, Words)| {
         let spot = *layout.spots.get(port)?;
         let bubble = Bubble::place(sources, layout, (spot, is_lit(*port)), words, labels)?;
+        labels.lit.push((Pointed::Bubble(*port), bubble.area));
         Some(bubble.draw(words, spot, is_lit(*port)).with(Attribute::DataFrom, port.to_string()))
     };
     decorative(speakers.iter().filter_map(bubble))

@@ -26,30 +26,36 @@ const GAP: f64 = 18.0;
 /// A pair of scissors, within a radius of 8 around the origin.
 const SCISSORS: &str =
     "M-5-7 3 3M5-7-3 3M-6 5a2 2 0 1 0 4 0a2 2 0 1 0-4 0M2 5a2 2 0 1 0 4 0a2 2 0 1 0-4 0";
-const HANDLE_RADIUS: f64 = 11.0;
+pub const HANDLE_RADIUS: f64 = 11.0;
 /// The radius within which a finger hits the scissors, and the same where they lie on a card.
-const REACH_RADIUS: f64 = 22.0;
+pub const REACH_RADIUS: f64 = 22.0;
 const REACH_ON_CARD: f64 = 13.0;
 /// The least distance between two handles, at which neither lies in the reach of the other.
 const HANDLES_APART: f64 = REACH_RADIUS + HANDLE_RADIUS;
 
-/// Whether replication links are drawn. Between machines, they would cross other cards.
+/// Whether replication links are drawn. Between machines, they would cross other cards, and a ring
+/// has cables of its own.
 pub fn has_links(layout: &Layout) -> bool {
-    layout.density == Density::Cards && !layout.has_zones
+    layout.density == Density::Cards && !layout.has_zones && !layout.is_ring
 }
 
 pub fn route(layout: &Layout, from: u16, to: u16) -> Option<Route> {
     Some(routes::cable(layout, *layout.spots.get(&from)?, *layout.spots.get(&to)?))
 }
 
-/// Draws a cable of `width` with a gap between two torn ends.
+/// Draws a cable of `width` with a gap between two torn ends, in its middle.
 pub fn broken(route: &Route, width: f64) -> Markup {
-    let (before, middle, after) = (route.at(0.46), route.at(0.5), route.at(0.54));
+    broken_at(route, width, (0.5, GAP))
+}
+
+/// Like [`broken`], with a `gap` of this length at the fraction `part` of the route.
+pub fn broken_at(route: &Route, width: f64, (part, gap): (f64, f64)) -> Markup {
+    let (before, middle, after) = (route.at(part - 0.04), route.at(part), route.at(part + 0.04));
     let step = before.distance(after).max(0.01);
     let (x, y) = ((after.x - before.x) / step, (after.y - before.y) / step);
 
     let length = route.length().max(1.0);
-    let (gap, reach) = (GAP.min(length * 0.45), width / 2.0 + 4.0);
+    let (gap, reach) = (gap.min(length * 0.45).max(gap - GAP), width / 2.0 + 4.0);
     let torn_end = |side: f64| {
         let corners = (-2..=2).map(|index: i32| {
             let along = side * (gap / 2.0 - if index % 2 == 0 { 0.0 } else { 4.0 });
@@ -60,13 +66,14 @@ pub fn broken(route: &Route, width: f64) -> Markup {
         format!("M{}", corners.collect::<Vec<_>>().join(" "))
     };
 
+    let start = (length * part - gap / 2.0).max(0.0);
     let halves = pipe(route, width)
         .with(Attribute::PathLength, px(length))
-        .with(Attribute::StrokeDasharray, format!("{} {}", px((length - gap) / 2.0), px(gap)));
+        .with(Attribute::StrokeDasharray, format!("{} {} {} 0", px(start), px(gap), px(length)));
     Markup::List(vec![halves.into(), path(&["torn"], torn_end(-1.0) + &torn_end(1.0)).into()])
 }
 
-fn pipe(route: &Route, width: f64) -> Element {
+pub fn pipe(route: &Route, width: f64) -> Element {
     path(&["cable"], route.path()).with(Attribute::StrokeWidth, px(width))
 }
 
@@ -223,7 +230,7 @@ impl<'a> Link<'a> {
     }
 }
 
-fn is_cut(sources: &Sources, ends: [u16; 2]) -> bool {
+pub fn is_cut(sources: &Sources, ends: [u16; 2]) -> bool {
     sources.stage.faults.iter().any(|fault| fault.is_cut && [fault.from, fault.to] == ends)
 }
 
@@ -267,7 +274,8 @@ fn is_in_reach(sources: &Sources, layout: &Layout, ends: (u16, u16)) -> bool {
 
 /// Draws the cables that a click cuts. Returns their lines, and separately their scissors.
 pub fn cuttable(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup, Markup) {
-    let Some(level) = sources.level.filter(|_| layout.density == Density::Cards) else {
+    let Some(level) = sources.level.filter(|_| layout.density == Density::Cards && !layout.is_ring)
+    else {
         return Default::default();
     };
 
@@ -295,17 +303,23 @@ pub fn cuttable(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Mar
     (decorative(lines.into_iter().chain(reaches)), decorative(handles))
 }
 
-fn scissors(at: Point) -> Element {
-    group(&["scissors"])
+pub fn scissors(at: Point) -> Element {
+    handle("scissors", SCISSORS, at)
+}
+
+/// A round button with this `symbol`.
+pub fn handle(class: &str, symbol: &str, at: Point) -> Element {
+    group(&[class])
         .with(Attribute::Transform, translation(at))
         .child(circle(&["reach"], Point::default(), REACH_ON_CARD))
         .child(circle(&[], Point::default(), HANDLE_RADIUS))
-        .child(path(&[], SCISSORS.to_owned()))
+        .child(path(&[], symbol.to_owned()))
 }
 
 /// Says where the cables are that are not drawn, wherever the picture has room left.
 pub fn hint(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Option<Element> {
-    if sources.level?.cables.iter().all(|&ends| is_in_reach(sources, layout, ends)) {
+    let is_drawn = |&ends: &(u16, u16)| layout.is_ring || is_in_reach(sources, layout, ends);
+    if sources.level?.cables.iter().all(is_drawn) {
         return None;
     }
     let words = sources.render(&message!("A server's menu has all its cables."));

@@ -25,10 +25,17 @@ pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
 
     let crown = |crown: &Crown| {
         let card = layout.area(crown.port)?;
+        let switch_room = if sources.switches.contains(&crown.port) { 40.0 } else { 0.0 };
+
         // The top left of a card may have the name of its machine, or the tip of a request.
         let x = match layout.shop {
             _ if layout.has_zones && sources.switches.contains(&crown.port) => card.right - 34.0,
             _ if layout.has_zones => card.right - 20.0,
+            // The cables of a ring arrive on the inner side.
+            _ if layout.is_ring && card.x_at(0.5) > layout.size.width * 0.55 => {
+                card.right.min(layout.size.width - SIZE.0) + 6.0 - switch_room
+            }
+            _ if layout.is_ring => card.left.max(SIZE.0) - 6.0,
             Some(_) => card.left + 17.0,
             None => card.x_at(0.11) + 17.0,
         };
@@ -61,7 +68,8 @@ pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup {
 
 /// The config epoch beside a crown at `base`. It matters only between two claims.
 fn epoch(sources: &Sources, crown: &Crown, base: Point, labels: &mut Labels) -> Option<Markup> {
-    if !crown.has_rival || sources.stage.ring.is_empty() || sources.layout.has_zones {
+    let has_room = !sources.layout.has_zones && !sources.layout.is_ring;
+    if !crown.has_rival || sources.stage.ring.is_empty() || !has_room {
         return None;
     }
 
@@ -78,7 +86,7 @@ pub fn tokens(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup
     let elections = sources.scene.things.elections.iter().filter(|_| sources.cover.is_none());
     let mut tokens: Vec<Element> = Vec::new();
 
-    for election in elections.filter(|_| layout.density == Density::Cards) {
+    for election in elections.filter(|_| layout.density == Density::Cards && !layout.is_ring) {
         // A winner counts no further votes, so they would seem to be on their way for ever.
         if election.tokens.iter().filter(|vote| vote.has_arrived).count() as u64 >= election.needed
         {
@@ -96,7 +104,8 @@ pub fn tokens(sources: &Sources, layout: &Layout, labels: &mut Labels) -> Markup
             };
 
             let key = format!("{} {} {}", vote.voter, election.candidate, election.epoch);
-            let coin = token(Point::default(), TOKEN_RADIUS, sources.shown_epoch(election.epoch));
+            let epoch = sources.shown_epoch(election.epoch).filter(|_| !sources.is_plain());
+            let coin = token(Point::default(), TOKEN_RADIUS, epoch);
             tokens.push(flying(key, (route.at(0.0), area.centre()), coin));
         }
     }

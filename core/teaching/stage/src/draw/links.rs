@@ -91,6 +91,10 @@ fn single_faults<'a>(sources: &'a Sources) -> impl Iterator<Item = (&'a Fault, M
             return None;
         }
 
+        if is_cut && is_mutual && sources.layout.is_ring {
+            return None;
+        }
+
         let is_obvious = is_cut && is_mutual && sources.is_plain();
         Some((fault, if is_obvious { message!("cut") } else { fault_label(fault, is_mutual) }))
     };

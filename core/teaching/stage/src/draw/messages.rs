@@ -132,6 +132,10 @@ pub fn routed<'a>(sources: &Sources<'a>, layout: &Layout, clients: &[Client]) ->
         })
     });
     let mut routed: Vec<Routed> = routed.collect();
+    // In the ring of a task, these stay as deliveries.
+    if layout.is_ring && sources.is_plain() {
+        routed.retain(|arrow| !matches!(arrow.message.kind, MessageKind::Vote | MessageKind::Bus));
+    }
     if layout.is_narrow() && !messages.iter().any(|message| message.is_named) {
         // Of a circle, the two redirects say most.
         if sources.scene.circle.is_some() {

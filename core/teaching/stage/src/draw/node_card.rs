@@ -6,13 +6,16 @@
 
 use hashslot_message::{Arg, Message, message, plural};
 use hashslot_node::Opinion;
-use hashslot_view::{NodeOnStage, ProcessStatus, RoleOnStage};
+use hashslot_view::scene::things::CardPart;
+use hashslot_view::{Layer, NodeOnStage, ProcessStatus, RoleOnStage};
 
+use super::news::Standing;
 use super::row;
 use super::shapes::{group, head, rect, text, translate};
 use super::tiles::TileGrid;
 use crate::geometry::{Point, Rect, Size};
 use crate::layout::LABELLED_MIN;
+use crate::layout::ring::TILE_WITH_ROLE;
 use crate::markup::{Attribute, Element, Markup};
 use crate::observed::{Contact, ObservedNode};
 use crate::rows::{self, Kind, RenderedRow, Row};
@@ -45,6 +48,12 @@ pub struct NodeCard {
     rows: Vec<RenderedRow>,
     /// The keys, which fill the room between the header and the rows.
     tiles: Option<TileGrid>,
+    /// The share of its memory limit that the tiles take, in percent.
+    memory: Option<u8>,
+    /// Whether it stands in a ring, where a card keeps its height so that its cables hold still.
+    is_in_ring: bool,
+    /// What it has of the news that a ring follows.
+    standing: Option<Standing>,
     hue: Option<u16>,
     role: RoleOnStage,
     /// The actual process state; `None` in another node's view, and for a real node.
@@ -103,7 +112,7 @@ impl NodeCard {
             bottom: spot.area.height() - metrics.padding / 2.0 - rows.len() as f64 * metrics.pitch,
         };
         let tiles = keys.and_then(|keys| TileGrid::of(sources, keys, free, rows.len()));
-        let is_full = is_tile || tiles.is_some();
+        let is_full = is_tile || tiles.is_some() || sources.layout.is_ring;
         let height = if is_full { spot.area.height() } else { metrics.height(rows.len()) };
 
         let observed = sources.observed_node(node.port);
@@ -143,7 +152,10 @@ impl NodeCard {
             subtitle: name.unwrap_or_else(|| sources.render(&role)),
             note: note.unwrap_or_default(),
             rows,
+            memory: tiles.as_ref().and_then(|_| memory_share(sources, node.port)),
             tiles,
+            is_in_ring: sources.layout.is_ring,
+            standing: Standing::of(sources, node.port),
             hue: spot.hue,
             role: node.role,
             truth,
@@ -178,6 +190,8 @@ impl NodeCard {
             note: Default::default(),
             rows,
             tiles: None,
+            memory: None,
+            standing: None,
             hue: None,
             truth: None,
             flagged_by: Default::default(),
@@ -185,6 +199,16 @@ impl NodeCard {
             is_stranger: false,
             ..self
         }
+    }
+
+    /// Whether the card has room for this `part`.
+    pub(crate) fn shows(&self, part: CardPart) -> bool {
+        self.rows.iter().any(|row| row.part == Some(part))
+    }
+
+    /// The side of the tiles that the text points at; `None` if the card shows none of them.
+    pub(crate) fn lit_tile_size(&self) -> Option<f64> {
+        self.tiles.as_ref()?.lit_pitch()
     }
 
     fn role_class(&self) -> &'static str {
@@ -228,8 +252,11 @@ impl NodeCard {
         let [pfail, fail] = (self.flagged_by.each_ref())
             .map(|ports| ports.iter().map(u16::to_string).collect::<Vec<_>>().join(" "));
         let ring = Rect::at(0.0, 0.0, self.area.width(), self.area.height()).grown(3.5);
-        self.positioned("node")
-            .with(described_as, &self.description)
+        let mut card = self.positioned("node");
+        if let Some(standing) = &self.standing {
+            card = card.with(Attribute::DataState, standing.state);
+        }
+        card.with(described_as, &self.description)
             .with(Attribute::DataPort, self.port.to_string())
             .with(Attribute::DataRef, self.port.to_string())
             .with(Attribute::DataTruth, truth_class(self.truth, self.contact))
@@ -246,8 +273,19 @@ impl NodeCard {
         let marked = if self.is_marked { "marked" } else { "" };
         let acting = if self.is_acting { "acting" } else { "" };
         let stranger = if self.is_stranger { "stranger" } else { "" };
-        group(&[class, "card-shape", hue_class(self.hue), role, truth, marked, acting, stranger])
-            .with(Attribute::Transform, translate(self.area))
+        let news = self.standing.as_ref().map_or("", |standing| standing.tone);
+        group(&[
+            class,
+            "card-shape",
+            hue_class(self.hue),
+            role,
+            truth,
+            marked,
+            acting,
+            stranger,
+            news,
+        ])
+        .with(Attribute::Transform, translate(self.area))
     }
 
     fn body(&self, measure: &dyn TextMeasure) -> Markup {
@@ -256,15 +294,25 @@ impl NodeCard {
             return self.tile(whole, measure);
         }
         let (radius, width) = (self.metrics.padding, whole.width());
-        let head = match self.rows.is_empty() && self.tiles.is_none() {
+        let head = match whole.height() <= self.metrics.header {
             true => rect("head", whole, radius),
             false => head(width, self.metrics.header, radius).into(),
         };
-        let rows =
-            row::rows(&self.rows, Size { width, height: whole.height() }, self.metrics, measure);
+        let height =
+            if self.is_in_ring { self.metrics.height(self.rows.len()) } else { whole.height() };
+        let rows = row::rows(&self.rows, Size { width, height }, self.metrics, measure);
+
+        // Memory fills the card from its header down, as the tiles do.
+        let level = self.memory.map(|percent| {
+            let rows = self.rows.len() as f64 * self.metrics.pitch + self.metrics.padding / 2.0;
+            let depth = (whole.height() - self.metrics.header - rows) * f64::from(percent) / 100.0;
+            let class = if percent < 100 { "memory-level" } else { "memory-level full" };
+            rect(class, whole.row(self.metrics.header, depth), 0.0)
+        });
         let tiles = self.tiles.as_ref().map(TileGrid::draw).into();
         Markup::List(vec![
             rect("frame", whole, radius),
+            level.into(),
             head,
             self.header(measure).into(),
             tiles,
@@ -282,7 +330,14 @@ impl NodeCard {
             let size =
                 if self.has_port_title() { size } else { fitting.max(TILE_FONT_MIN).min(size) };
             let title = self.fitted_title(size, room, measure);
-            group(&["header"]).child(text(&title, Font::Bold, size, whole.centre(), "port middle"))
+
+            let has_role = self.is_in_ring && whole.width() >= TILE_WITH_ROLE;
+            let name_at = whole.centre().plus(0.0, if has_role { -6.0 } else { 0.0 });
+            let role = measure.choose(Font::Sans, &[&self.subtitle, ""], 11.0, room);
+            let role = text(&role, Font::Sans, 11.0, whole.centre().plus(0.0, 9.0), "middle");
+            group(&["header"])
+                .child(text(&title, Font::Bold, size, name_at, "port middle"))
+                .child(has_role.then_some(role))
         });
         Markup::List(vec![
             rect("frame head", whole, (whole.height() / 4.0).min(7.0)),
@@ -332,6 +387,11 @@ impl NodeCard {
         let mut endings = title.char_indices().map(|(at, _)| format!("\u{2026}{}", &title[at..]));
         endings.find(fits).unwrap_or_default()
     }
+}
+
+fn memory_share(sources: &Sources, port: u16) -> Option<u8> {
+    let memory = &sources.scene.node(port).filter(|_| sources.layers.has(Layer::Memory))?.memory;
+    Some((memory.used_bytes.saturating_mul(100) / memory.max_bytes?).min(100) as u8)
 }
 
 /// The lesson's name for the node; `server` for a standalone node without one.

@@ -2,15 +2,17 @@
 
 use hashslot_message::message;
 use hashslot_view::NodeOnStage;
+use hashslot_view::scene::things::Pointed;
 use hashslot_view::scene::{Change, Message, MessageKind, Party};
 
 use super::client_card::{self, Client};
 use super::pen::Pen;
+use super::ring::Ring;
 use super::shapes::{decorative, group, rect};
 use super::shop::{self, Lane, ShopCard};
 use super::{
-    NodeCard, bar, bubbles, cables, crowns, links, messages, moves, network, phases, silences,
-    stream, switches, walls, zones,
+    NodeCard, Unseen, bar, bubbles, cables, crowns, deliveries, links, messages, moves, network,
+    news, phases, silences, spotlight, stream, switches, walls, zones,
 };
 use crate::geometry::{Point, Rect, Route, Size};
 use crate::layout::labels::Labels;
@@ -47,7 +49,12 @@ pub struct Drawing {
     pub content: Markup,
     /// The y coordinates of the top and the bottom of the content.
     pub vertical_extent: (f64, f64),
+    /// The things that the text points at, and that a reader cannot see.
+    pub unseen: Vec<(Pointed, Unseen)>,
 }
+
+/// The elements of a picture, their vertical extent, and the pointed things that it does not show.
+type Content = (Markup, (f64, f64), Vec<(Pointed, Unseen)>);
 
 /// Arranges covered cards in a grid, by port. Their usual places would tell the roles.
 fn line_up(cards: &mut [NodeCard], stage_width: f64) {
@@ -81,7 +88,7 @@ impl Picture {
             Some(NodeCard::of(sources, node, spot, is_tile))
         };
         let mut cards: Vec<NodeCard> = sources.stage.nodes.iter().filter_map(card).collect();
-        if sources.has_curtain() && !is_tile {
+        if sources.has_curtain() && !is_tile && !layout.is_ring {
             line_up(&mut cards, layout.size.width);
         }
         if let Some(first) = cards.first_mut() {
@@ -117,21 +124,27 @@ impl Picture {
     /// Draws the picture. `sources` must be the same as were passed to `Picture::of`.
     pub fn draw(&self, sources: &Sources) -> Drawing {
         let Size { width, height } = self.layout.size;
-        let (content, vertical_extent) = match sources.has_curtain() {
+        let (content, vertical_extent, unseen) = match sources.has_curtain() {
             true => self.curtain(sources),
             false => self.content(sources),
         };
+        let class = match self.layout.density {
+            _ if self.layout.follows_news() => "picture mesh",
+            Density::Cards => "picture",
+            Density::Tiles | Density::Cells => "picture large",
+        };
         Drawing {
-            class: if self.layout.density == Density::Cards { "picture" } else { "picture large" },
+            class,
             view_box: format!("0 0 {width} {height}"),
             description: description::of_stage(sources),
             content,
             vertical_extent,
+            unseen,
         }
     }
 
     /// Like `content`, while a prediction covers the picture: only the names of the nodes remain.
-    fn curtain(&self, sources: &Sources) -> (Markup, (f64, f64)) {
+    fn curtain(&self, sources: &Sources) -> Content {
         let layout = &self.layout;
         let whole = Rect::of(layout.size).grown(-6.0);
         let top = self.cards.iter().map(|card| card.area.top).fold(whole.bottom, f64::min);
@@ -143,17 +156,18 @@ impl Picture {
         let curtain = group(&["curtain"]).decorative().child(rect("box", whole, 12.0)).child(words);
         let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
         let content = Markup::List(vec![curtain.into(), group(&["nodes"]).children(nodes).into()]);
-        (content, (whole.top, whole.bottom))
+        (content, (whole.top, whole.bottom), Vec::new())
     }
 
-    /// Returns the elements, and their vertical extent.
-    fn content(&self, sources: &Sources) -> (Markup, (f64, f64)) {
+    fn content(&self, sources: &Sources) -> Content {
         let (layout, metrics, measure) = (&self.layout, self.layout.metrics, sources.measure);
         let mut bounds = Rect::of(layout.size).grown(-3.0);
         let below = layout.stream.or(layout.phases);
         bounds.bottom = below.map_or(bounds.bottom, |band| band.top);
+        let bounds = layout.news.map_or(bounds, |panels| panels.network);
         let mut labels = Labels::new(bounds, metrics.font, measure);
         let toolbar = match layout.is_narrow() {
+            _ if layout.is_ring && sources.level.is_some() => Rect::default(),
             true => Rect::at(layout.size.width - 48.0, 0.0, 48.0, 48.0),
             false => Rect::at(0.0, 0.0, layout.size.width, TOOLBAR_HEIGHT),
         };
@@ -173,9 +187,13 @@ impl Picture {
         let packets = stream::packets(sources, layout, &mut labels);
 
         let frames = layout.has_zones.then(|| zones::frames(sources, layout, &mut labels));
+        let crossing = deliveries::crossing(sources, layout, &mut labels);
         let pins = bar.map(|_| bar::pins(sources, layout, &mut labels));
         let crowns = crowns::draw(sources, layout, &mut labels);
         let switches = switches::draw(sources, layout, &mut labels);
+        let ring = Ring::of(sources, layout, &mut labels);
+        let (deliveries, delivery_labels) = deliveries::draw(sources, layout, &mut labels);
+        let (ring, handles) = ring.draw(sources, &mut labels);
         let (cuttable, scissors) = cables::cuttable(sources, layout, &mut labels);
         let (replication, link_labels) = cables::replication(sources, layout, &mut labels);
         let tokens = crowns::tokens(sources, layout, &mut labels);
@@ -191,6 +209,7 @@ impl Picture {
         let bubbles = first_bubbles.unwrap_or_else(|| bubbles::draw(sources, layout, &mut labels));
         let (silences, silence_labels) = silences::draw(sources, &silences, &mut labels);
         let hint = cables::hint(sources, layout, &mut labels);
+        let (spread, panels) = news::draw(sources, layout, &mut labels).unzip();
 
         let clients = self.clients.iter().map(|client| client.draw(metrics, measure));
         let nodes = self.cards.iter().map(|card| Markup::NodeCard(Box::new(card.clone())));
@@ -208,10 +227,13 @@ impl Picture {
             decorative(self.lanes.iter().map(|lane| lane.draw(sources))),
             links::connections(sources, layout, &self.clients),
             frames.into(),
-            super::spotlight::draw(sources, layout),
+            spotlight::draw(sources, layout),
             network,
             bar.map(|_| bar::bar(sources, layout, &labels)).into(),
             cables::pings(sources, layout),
+            ring,
+            spread.into(),
+            deliveries,
             replication,
             packets,
             walls,
@@ -238,13 +260,18 @@ impl Picture {
             silence_labels,
             arrow_labels,
             circle.into(),
+            delivery_labels,
+            crossing.into(),
+            handles,
             scissors,
             switches,
             hint.into(),
             strip.into(),
             phases.into(),
+            panels.into(),
         ]);
-        (content, (top, bottom))
+        let extent = if layout.follows_news() { (0.0, layout.size.height) } else { (top, bottom) };
+        (content, extent, spotlight::unseen(sources, layout, &self.cards, &labels))
     }
 }
 

@@ -1,10 +1,10 @@
 //! Fits the rows of a card into its width, and draws them.
 
-use super::shapes::{circle, cross, group, path, rect, text, token};
+use super::shapes::{circle, cross, group, head, path, rect, square, text, token, translate};
 use super::tiles::draw_tiles;
 use crate::geometry::{Point, Rect, Size, px};
 use crate::markup::{Attribute, Markup};
-use crate::rows::{Kind, RenderedRow, SlotStrip, TableChip, Tone};
+use crate::rows::{Kind, LABEL_OVERHANG, RenderedRow, SlotStrip, TableChip, Tone};
 use crate::{Font, Metrics, TextMeasure, hue_class};
 
 /// The minimum width in pixels of a range in a client's slot map, so that one slot is visible.
@@ -37,9 +37,12 @@ fn fonts(row: &RenderedRow) -> (Font, Font) {
         Kind::Key(_) => (Font::Mono, Font::Mono),
         Kind::Answer => (Font::Mono, Font::Bold),
         Kind::Legend(_) if row.tone != Tone::Plain => (Font::Bold, Font::Bold),
-        Kind::Tag | Kind::Crosses(_) | Kind::Votes { .. } | Kind::Entry(_) => {
-            (Font::Bold, Font::Bold)
-        }
+        Kind::Tag
+        | Kind::Crosses(_)
+        | Kind::Votes { .. }
+        | Kind::Entry(_)
+        | Kind::Disk { .. }
+        | Kind::Backlog { .. } => (Font::Bold, Font::Bold),
         _ if row.tone == Tone::Plain && !row.is_changed => (Font::Sans, Font::Sans),
         _ => (Font::Sans, Font::Bold),
     }
@@ -70,8 +73,9 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
     if short.trim().is_empty() || row.kind == Kind::Answer {
         return (String::new(), measure.fit(value_font, &row.value, size, room));
     }
-    // Name and value do not both fit. A key's row prefers its name; any other row its value.
-    if matches!(row.kind, Kind::Key(_)) && (row.tone == Tone::Plain || needed > room / 2.0) {
+    // Name and value do not both fit. A key's row prefers its name, unless the key is big.
+    let is_key = matches!(row.kind, Kind::Key(state) if state != "big");
+    if is_key && (row.tone == Tone::Plain || needed > room / 2.0) {
         let name = measure.fit(name_font, short, size, room);
         let rest = room - name_width(&name) - gap;
         // Drop the state suffix (`old` in `"moon" old`): the row's colour already shows the state.
@@ -82,7 +86,8 @@ fn fitted(row: &RenderedRow, size: f64, room: f64, measure: &dyn TextMeasure) ->
         let value = is_shown.then(|| measure.fit(value_font, value, size, rest));
         return (name, value.unwrap_or_default());
     }
-    let kept = name_width(short).min(room * 0.45);
+    let share = if row.kind == Kind::Key("big") { 0.3 } else { 0.45 };
+    let kept = name_width(short).min(room * share);
     let value = measure.fit(value_font, &row.value, size, room - kept - gap);
     (measure.fit(name_font, short, size, room - value_width(&value) - gap), value)
 }
@@ -94,8 +99,14 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
         Kind::Table(chips) => table(chips, area, size, measure),
         _ => None,
     };
+    let marker = Rect {
+        left: area.left - metrics.padding + 2.0,
+        right: area.right + metrics.padding - 2.0,
+        ..area
+    };
+    let marker = row.is_changed.then(|| rect("marker", marker.grown(0.5), 5.0));
     if let Some(table) = table {
-        return table;
+        return Markup::List(vec![marker.into(), table]);
     }
 
     let is_boxed = matches!(
@@ -117,7 +128,12 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
         Kind::Votes { needed, .. } => needed.min(((area.width() + 0.5) / pitch) as u32),
         _ => 0,
     };
-    let indent = if matches!(row.kind, Kind::Legend(_)) { size + 4.0 } else { 0.0 };
+    let indent = match row.kind {
+        Kind::Legend(_) => size + 4.0,
+        Kind::Disk { .. } | Kind::Backlog { .. } => 2.0 * size + 2.0,
+        _ => 0.0,
+    };
+    let glyph = Rect { right: area.left + indent - 5.0, ..area };
     let room = area.width() - 2.0 * inner - f64::from(marks) * pitch - indent;
     let (name, value) = fitted(row, size, room, measure);
     let (name_font, value_font) = fonts(row);
@@ -154,17 +170,14 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
             let sample = draw_tiles(state, &[Point::new(area.left + size / 2.0, y)], size, true);
             ("legend", "", sample.into())
         }
+        &Kind::Disk { has_keys } => ("store", if has_keys { "" } else { "vacant" }, disk(glyph)),
+        &Kind::Backlog { exists } => ("store", if exists { "" } else { "vacant" }, backlog(glyph)),
         &Kind::Entry(hue) => ("entry", hue_class(hue), rect("box", area, 6.0)),
         Kind::Answer => ("answer", "", rect("box", area, 6.0)),
         Kind::Crosses(_) => {
             let centre = |index| Point::new(area.right - radius - f64::from(index) * pitch, y);
             ("crosses", "", (0..marks).map(|index| cross(centre(index), radius)).collect())
         }
-    };
-    let marker = Rect {
-        left: area.left - metrics.padding + 2.0,
-        right: area.right + metrics.padding - 2.0,
-        ..area
     };
     let element = group(&[
         "row",
@@ -173,7 +186,7 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
         row.tone.class(),
         if row.is_changed { "changed" } else { "" },
     ])
-    .child(row.is_changed.then(|| rect("marker", marker.grown(0.5), 5.0)))
+    .child(marker)
     .child(background)
     .child(text(&name, name_font, size, Point::new(area.left + inner + indent, y), "left"))
     .child(text(&value, value_font, size, Point::new(area.right - inner, y), "end"));
@@ -182,6 +195,29 @@ fn draw(row: &RenderedRow, area: Rect, metrics: Metrics, measure: &dyn TextMeasu
         _ => element,
     };
     Markup::List(vec![element.into(), more])
+}
+
+/// A drum that fills `area`.
+fn disk(area: Rect) -> Markup {
+    const RIM: f64 = 3.0;
+
+    let (width, side) = (px(area.width()), px(area.height() - 2.0 * RIM));
+    let arc = format!("a{} {RIM} 0 0", px(area.width() / 2.0));
+    let start = format!("M{} {}", px(area.left), px(area.top + RIM));
+    let body = format!("{start}v{side}{arc} 0 {width} 0v-{side}");
+    let lid = format!("{start}{arc} 0 {width} 0{arc} 0-{width} 0z");
+    Markup::List(vec![path(&["drum"], body).into(), path(&["lid"], lid).into()])
+}
+
+/// An open tray with a queue of writes, which fills `area`.
+fn backlog(area: Rect) -> Markup {
+    let side = area.width() / 3.0 - 2.0;
+    let write = |part: f64| square(Point::new(area.x_at(part), area.centre().y + 1.0), side);
+    let (top, depth) = (px(area.centre().y - side), px(2.0 * side + 1.0));
+    let tray = format!("M{} {top}v{depth}H{}V{top}", px(area.left), px(area.right));
+
+    let writes = [0.2, 0.5, 0.8].map(write).concat();
+    Markup::List(vec![path(&["tray"], tray).into(), path(&["queued"], writes).into()])
 }
 
 /// Draws the note on further keys, and returns the rest of the row's `area`. Without room for
@@ -215,16 +251,27 @@ fn more_keys(
 
 /// Draws a chip for each node; `None` if their names do not fit.
 fn table(chips: &[TableChip], area: Rect, size: f64, measure: &dyn TextMeasure) -> Option<Markup> {
-    let (size, step) = (size.min(11.5), (area.width() + 3.0) / chips.len() as f64);
-    let fits = |chip: &TableChip| measure.width(Font::Sans, &chip.name, size) <= step - 4.0;
-    if !chips.iter().all(fits) {
-        return None;
-    }
+    let step = (area.width() + 3.0) / chips.len() as f64;
+    let fits = |size: &f64| {
+        chips.iter().all(|chip| {
+            let overhang = if chip.state == "label" { LABEL_OVERHANG } else { 0.0 };
+            measure.width(Font::Sans, &chip.name, *size) <= step - 4.0 + overhang
+        })
+    };
+    let size = [size, size.min(11.5), 11.0].into_iter().find(fits)?;
 
     let chip = |(index, chip): (usize, &TableChip)| {
         let place = Rect::at(area.left + step * index as f64, area.top, step - 3.0, area.height());
         let name = text(&chip.name, Font::Sans, size, place.centre(), "middle");
-        group(&[chip.state]).child(rect("box", place, 5.0)).child(name)
+        let hue = if chip.state == "member" { hue_class(chip.hue) } else { "" };
+        let shape = match chip.state.starts_with("door") {
+            true => {
+                let arch = head(place.width(), place.height(), place.height() / 2.0);
+                arch.with(Attribute::Transform, translate(place)).into()
+            }
+            false => rect("box", place, 5.0),
+        };
+        group(&[chip.state, hue]).child(shape).child(name)
     };
     Some(group(&["row", "table"]).children(chips.iter().enumerate().map(chip)).into())
 }

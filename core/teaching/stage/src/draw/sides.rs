@@ -64,6 +64,7 @@ impl Sides {
             description,
             content: content.into_iter().collect(),
             vertical_extent: (0.0, second.bottom + MARGIN),
+            unseen: Vec::new(),
         }
     }
 }

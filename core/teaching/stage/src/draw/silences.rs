@@ -23,7 +23,7 @@ pub struct Silence {
 
 /// The unanswered pings of the nodes that act, and of the masters, whose suspicion counts.
 pub fn routed(sources: &Sources, layout: &Layout) -> Vec<Silence> {
-    if layout.density != Density::Cards {
+    if layout.density != Density::Cards || layout.is_ring {
         return Vec::new();
     }
     let is_topic = sources.layers.has(Layer::Opinions) || layout.phases.is_some();

@@ -30,6 +30,9 @@ const SMALL_PITCHES: [(f64, &str); 7] = [
     (3.0, "pitch-3"),
 ];
 
+/// The least distance between the tiles of a shard while the text points at some of them.
+const LIT_PITCH_MIN: f64 = 5.0;
+
 /// The rows of text for which a grid always leaves room, so that its tiles keep their size when a
 /// row comes or goes.
 const SPARE_ROWS: usize = 2;
@@ -102,6 +105,11 @@ impl TileGrid {
             });
         }
         Some(TileGrid { pitch, runs })
+    }
+
+    /// The distance between the tiles, if the text points at some of them.
+    pub fn lit_pitch(&self) -> Option<f64> {
+        self.runs.iter().any(|run| run.is_lit).then_some(self.pitch)
     }
 
     pub fn draw(&self) -> Element {
@@ -214,7 +222,11 @@ fn pitch(sources: &Sources, port: u16, area: Rect, text_rows: usize) -> f64 {
         columns * rows >= most.max(1)
     };
     let mut pitches = LARGE_PITCHES.into_iter().chain(SMALL_PITCHES.map(|(pitch, _)| pitch));
-    pitches.find(fits).unwrap_or(SMALL_PITCHES[SMALL_PITCHES.len() - 1].0)
+    let pitch = pitches.find(fits).unwrap_or(SMALL_PITCHES[SMALL_PITCHES.len() - 1].0);
+
+    // Tiles that the text points at are among the newest, so the oldest give way to them.
+    let is_lit = |it: &Pointed| matches!(*it, Pointed::Tiles(lit, _) if shard(lit) == shard(port));
+    if sources.pointed.iter().any(is_lit) { pitch.max(LIT_PITCH_MIN) } else { pitch }
 }
 
 fn fits_with_numbers(tiles: &NodeTiles, area: Rect) -> bool {

@@ -37,8 +37,9 @@ pub fn draw(
 ) -> (Markup, Markup) {
     let (mut walls, mut pills) = (Vec::new(), Vec::new());
 
-    // The largest side needs no wall of its own, since it is all the remaining nodes.
-    for side in sources.scene.things.sides.iter().rev().skip(1) {
+    // The largest side needs no wall of its own, since it is all the remaining nodes. A ring has
+    // a gap in each cable instead.
+    for side in sources.scene.things.sides.iter().rev().skip(1).filter(|_| !layout.is_ring) {
         let pieces: Vec<_> =
             yards(layout, side).into_iter().flat_map(|yard| pieces(layout, side, yard)).collect();
         walls.push(wall(layout, &pieces));

@@ -2,6 +2,8 @@
 
 use std::rc::Rc;
 
+use hashslot_view::scene::things::Pointed;
+
 use crate::geometry::{Point, Rect, Route};
 use crate::text::{Font, TextMeasure};
 
@@ -14,6 +16,8 @@ pub struct Labels<'a> {
     /// The arrows, each with the rectangles that cover it.
     lines: Vec<Rc<(Route, Vec<Rect>)>>,
     pub font: f64,
+    /// The areas of the pointed things that are labels, and have found a place.
+    pub lit: Vec<(Pointed, Rect)>,
 }
 
 /// The positions to try for a label, as fractions of its route's length, from the middle outwards.
@@ -21,7 +25,7 @@ const ALONG: [f64; 11] = [0.5, 0.42, 0.58, 0.34, 0.66, 0.26, 0.74, 0.18, 0.82, 0
 
 impl<'a> Labels<'a> {
     pub fn new(bounds: Rect, font: f64, measure: &'a dyn TextMeasure) -> Labels<'a> {
-        Labels { measure, bounds, taken: Vec::new(), lines: Vec::new(), font }
+        Labels { measure, bounds, taken: Vec::new(), lines: Vec::new(), font, lit: Vec::new() }
     }
 
     pub fn reserve(&mut self, area: Rect) {

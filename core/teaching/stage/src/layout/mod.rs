@@ -2,13 +2,14 @@
 //!
 //! From the top: shop, clients, a lane for requests, the bar of slots, masters, replicas. Places
 //! depend on the size of the stage and on the columns, never on the contents of a card, so nothing
-//! moves while keys come and go.
+//! moves while keys come and go. The `mesh` layer puts the nodes in a [`ring`] instead.
 
 mod bands;
 mod cards;
 mod columns;
 pub(crate) mod labels;
 mod plan;
+pub(crate) mod ring;
 pub(crate) mod routes;
 pub(crate) mod zones;
 
@@ -122,6 +123,10 @@ pub struct Layout {
     pub has_zones: bool,
     /// Whether the only master and its replica stand side by side.
     pub is_pair: bool,
+    /// Whether the nodes stand in a ring.
+    pub is_ring: bool,
+    /// The panels of a ring that follows one piece of news.
+    pub(crate) news: Option<ring::NewsPanels>,
     /// Whether the replicas of the only master that has any stand side by side below it.
     pub(crate) is_fan: bool,
     /// Whether the cards have room for their keys as tiles.
@@ -157,7 +162,7 @@ impl Layout {
         let bands = Bands::of(plan, size, 0.0);
         let layout = Layout::within(&bands, plan, size);
         let slack = bands.nodes.bottom - layout.floor;
-        if !plan.options.has_tasks || slack <= 0.0 {
+        if !plan.options.has_tasks || slack <= 0.0 || layout.is_ring {
             return layout;
         }
 
@@ -187,6 +192,8 @@ impl Layout {
             is_one_band: true,
             has_zones: plan.options.has_zones,
             is_pair: plan.options.is_pair,
+            is_ring: plan.options.is_ring,
+            news: None,
             is_fan: false,
             has_wall_room: plan.options.has_wall && plan.options.is_side && !plan.options.has_zones,
             has_tiles: shop.is_some() && plan.options.has_tiles(),
@@ -194,7 +201,10 @@ impl Layout {
             gap,
         };
         let is_large = plan.columns.entries().count() > DETAILED_NODES_MAX;
-        if is_large || !layout.place_cards(plan, nodes) {
+        if layout.is_ring {
+            (layout.clients, layout.has_cables_below) = (Rect::default(), false);
+            layout.place_ring(plan);
+        } else if is_large || !layout.place_cards(plan, nodes) {
             layout.place_tiles(plan, nodes);
         }
         layout.floor = layout.spots.values().map(|spot| spot.area.bottom).fold(0.0, f64::max);
@@ -271,6 +281,11 @@ impl Layout {
     /// The shard colour of a node, if it has one.
     pub fn hue(&self, port: u16) -> Option<u16> {
         self.spots.get(&port)?.hue
+    }
+
+    /// Whether the ring has the panels that follow a piece of news; see [`News`](crate::News).
+    pub fn follows_news(&self) -> bool {
+        self.news.is_some()
     }
 
     /// Whether the stage has the width of a phone.
@@ -357,6 +372,21 @@ mod tests {
             for (index, area) in areas.iter().enumerate() {
                 assert!(area.is_inside(Rect::of(layout.size)), "{masters}x{replicas} at {size:?}");
                 assert!(!areas[..index].iter().any(|other| other.overlaps(*area)));
+            }
+        }
+    }
+
+    #[test]
+    fn a_ring_stays_on_the_stage_and_has_rows_for_five_nodes() {
+        for count in [1, 2, 3, 4, 5, 6, 12, 48] {
+            let mut plan = plan(count, 0);
+            plan.options = plan::LayoutOptions { is_ring: true, ..Default::default() };
+
+            for (width, height) in SIZES.into_iter().chain([(363.0, 204.0)]) {
+                let layout = plan.layout(Size { width, height });
+                let areas = Vec::from_iter(layout.spots.values().map(|spot| spot.area));
+                assert!(areas.iter().all(|area| area.is_inside(Rect::of(layout.size))));
+                assert!(count > 5 || layout.has_rows(), "{count} at {width} by {height}");
             }
         }
     }

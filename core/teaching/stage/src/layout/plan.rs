@@ -3,8 +3,9 @@
 use hashslot_lesson::format::{Block, Gesture, Lesson, Stage as LessonStage};
 use hashslot_sim::step::{AddressStep, ClientPlace, Line, Port, Step};
 use hashslot_view::designs::{Design, Designs};
+use hashslot_view::scene::things::Pointed;
 use hashslot_view::scene::{ClientCard, ClientRole, DETAILED_NODES_MAX, Scene};
-use hashslot_view::{Layer, Layers};
+use hashslot_view::{Layer, Layers, Stage, mesh};
 
 use super::{ColumnEntry, Columns, Density, LABELLED_MIN, Layout, zones};
 use crate::Snapshot;
@@ -138,6 +139,14 @@ pub(super) struct LayoutOptions {
     pub is_side: bool,
     /// Whether a partition needs room for its wall.
     pub has_wall: bool,
+    /// Whether the nodes stand in a ring, which has neither the shop nor any band.
+    pub is_ring: bool,
+    /// Whether the ring follows one piece of news, with a curve and an opened message.
+    pub has_news: bool,
+    /// Whether any node of the ring is a replica.
+    pub has_replicas: bool,
+    /// Whether the picture has no toolbar.
+    pub is_bare: bool,
 }
 
 impl LayoutOptions {
@@ -172,6 +181,19 @@ impl LayoutPlan {
                 || !matches!(client.role, ClientRole::Prompt | ClientRole::Outside)
         };
         let mut shards = Columns::of(snapshot, founding);
+        if layers.has(Layer::Mesh) && LayoutPlan::can_be_ring(stage) {
+            let options = LayoutOptions {
+                is_ring: true,
+                has_replicas: scene.shards.iter().any(|(port, shard)| port != shard),
+                has_news: !needs.has_tasks,
+                has_tasks: needs.has_tasks,
+                has_clients: layers.has(Layer::Clients),
+                ..LayoutOptions::default()
+            };
+            let empty_machines = Vec::new();
+            return LayoutPlan { columns: shards, options, empty_machines, troubled: None };
+        }
+
         let zones = layers.has(Layer::Machines).then(|| zones::columns(&shards, scene)).flatten();
         let has_network = (needs.has_outer_network || has_outer_network(scene))
             && layers.has(Layer::Clients)
@@ -197,21 +219,24 @@ impl LayoutPlan {
             other_clients: scene.clients.iter().filter(has_card).count(),
             has_keys: layers.has(Layer::Keys),
             has_tasks: needs.has_tasks,
-            is_observed: false,
-            is_known: false,
-            is_side: false,
             has_wall: !scene.things.sides.is_empty(),
             has_network,
             has_zones: zones.is_some(),
-            has_survival: false,
             // Published ports replace the slot bar, except in a sandbox, where users drag slots.
             has_bar: !stage.ring.is_empty() && (!has_network || snapshot.is_sandbox),
             has_clients: layers.has(Layer::Clients),
             has_client_rows: needs.has_client_rows || scene.clients.iter().any(has_state),
+            ..LayoutOptions::default()
         };
         let empty_machines = scene.empty_machines.clone();
         let troubled = scene.things.troubled_shard;
         LayoutPlan { columns: zones.unwrap_or(shards), options, empty_machines, troubled }
+    }
+
+    /// Whether the nodes of `stage` have a ring. One node's view has none, since that node cannot
+    /// see the tables of the others.
+    pub fn can_be_ring(stage: &Stage) -> bool {
+        stage.seen_by.is_none() && !stage.ring.is_empty() && stage.nodes.len() <= mesh::NODES_MAX
     }
 
     /// Plans the stage of a real cluster, which has only the bar and the nodes.
@@ -236,7 +261,7 @@ impl LayoutPlan {
         options.has_tasks
             && !(options.has_zones || options.has_network)
             && deep == 1
-            && (3..=columns.0.len() + 1).contains(&columns.depth())
+            && (3..=columns.0.len().max(2) + 1).contains(&columns.depth())
     }
 
     /// The number of rows of cards.
@@ -256,6 +281,31 @@ impl LayoutPlan {
     #[must_use]
     pub fn with_survival_panel(mut self, has_panel: bool) -> LayoutPlan {
         self.options.has_survival = has_panel;
+        self
+    }
+
+    /// Lets a ring follow the news, as that of a figure does. It has no toolbar there.
+    #[must_use]
+    pub fn for_figure(mut self) -> LayoutPlan {
+        (self.options.has_news, self.options.is_bare) = (self.options.is_ring, true);
+        self
+    }
+
+    /// Makes room for the `named` things: it leaves out the shards that have neither one of them
+    /// nor a fault, if another side takes half the room or three rows of cards leave none for tiles.
+    #[must_use]
+    pub fn for_text(mut self, named: &[Pointed], is_compared: bool) -> LayoutPlan {
+        let names_tiles = named.iter().any(|thing| matches!(thing, Pointed::Tiles(..)));
+        let is_of_one_shard = names_tiles || self.troubled.is_some() && !named.is_empty();
+        let is_crowded = is_compared || names_tiles && self.depth() > 2;
+
+        // A wall and the frames of machines are about all shards.
+        let LayoutOptions { has_shop, has_wall, has_zones, .. } = self.options;
+        if is_of_one_shard && is_crowded && has_shop && !has_wall && !has_zones {
+            let ports = named.iter().flat_map(|thing| thing.ports()).chain(self.troubled);
+            let ports = Vec::from_iter(ports);
+            self.columns.0.retain(|column| column.iter().any(|entry| ports.contains(&entry.port)));
+        }
         self
     }
 
@@ -295,6 +345,9 @@ impl LayoutPlan {
     /// names, the clients give way, and then the bar.
     pub fn layout(&self, size: Size) -> Layout {
         let layout = Layout::of(self, size);
+        if layout.is_ring {
+            return layout;
+        }
 
         // The rows of the cards, such as votes, show how a design differs from Redis. So they
         // matter more than the bar.

@@ -11,6 +11,11 @@ const CLEARANCE: f64 = 2.0;
 /// right.
 pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -> Route {
     let side = if is_reply { 1.0 } else { -1.0 };
+    if layout.is_ring {
+        let shifted = |area: Rect| area.moved(side * area.width().min(80.0) * 0.15, 0.0);
+        return straight(shifted(client), shifted(node.area));
+    }
+
     let lean =
         (1.2 * (node.area.x_at(0.5) - client.x_at(0.5)) / layout.size.width).clamp(-0.38, 0.38);
     let apart = if lean.abs() < 0.1 { 0.2 } else { 0.07 };
@@ -40,6 +45,10 @@ pub fn to_node(layout: &Layout, client: Rect, node: Placement, is_reply: bool) -
 
 /// The route from a point above all cards to a node: to its top, or else through a gutter.
 pub fn down_to(layout: &Layout, start: Point, node: Placement) -> Route {
+    if layout.is_ring {
+        return Route::straight(start, node.area.edge_toward(start));
+    }
+
     let route = Route::from(start);
     if node.row == 0 {
         return route.descend(Point::new(node.area.x_at(0.5), node.area.top));
@@ -164,7 +173,7 @@ pub fn below(layout: &Layout, from: Placement, to: Placement) -> Option<Route> {
     let lowest =
         passed.try_fold(0.0_f64, |y, spot| (spot.row == 0).then(|| y.max(spot.area.bottom)))?;
     let y = (lowest + 2.0 * layout.metrics.pitch).min(layout.size.height - layout.metrics.pitch);
-    if y - lowest < layout.metrics.pitch || !layout.is_one_band {
+    if y - lowest < layout.metrics.pitch || !layout.is_one_band || layout.is_ring {
         return None;
     }
 
@@ -220,13 +229,20 @@ pub fn across(layout: &Layout, from: Placement, to: Placement, height: f64) -> O
     };
     let way = Rect::around(start.lerp(end, 0.5), start.distance(end), 1.0);
     let is_free = layout.spots.values().all(|spot| !spot.area.overlaps(way));
-    (a.top == b.top && is_free && way.width() >= LENGTH_MIN)
-        .then(|| Route::from(start).curve(start.lerp(end, 0.3), start.lerp(end, 0.7), end))
+    (a.top == b.top && is_free && way.width() >= LENGTH_MIN).then(|| Route::straight(start, end))
+}
+
+/// The part of the line between the centres of two cards that lies outside them.
+fn straight(from: Rect, to: Rect) -> Route {
+    Route::straight(from.edge_toward(to.centre()), to.edge_toward(from.centre()))
 }
 
 /// The route between two nodes.
 pub fn between(layout: &Layout, from: Placement, to: Placement) -> Route {
     let (a, b) = (from.area, to.area);
+    if layout.is_ring {
+        return straight(a, b);
+    }
     if layout.has_cables_below {
         return hanging(layout, a, b);
     }
@@ -278,6 +294,10 @@ fn around(layout: &Layout, upper: Placement, lower: Placement, side: f64) -> Rou
 
 /// The cable between two nodes: straight within a column, and else the way of their messages.
 pub fn cable(layout: &Layout, from: Placement, to: Placement) -> Route {
+    if layout.is_ring {
+        return straight(from.area, to.area);
+    }
+
     let is_abreast = layout.is_pair || layout.is_fan && from.row > 0;
     if let Some(straight) = across(layout, from, to, 0.5).filter(|_| is_abreast) {
         return straight;

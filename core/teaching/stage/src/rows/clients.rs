@@ -27,9 +27,11 @@ pub fn access(sources: &Sources, scene: &NodeScene) -> Vec<Row> {
     let limit = (access.clients_max)
         .map(|max| Row::pair(9, verbatim("maxclients"), verbatim(max)).toned(Tone::Warn));
     let address = addresses::announced(sources, scene);
-    let closed = (access.is_closed && sources.cover.is_none())
+    // A ring has its ports as doors.
+    let is_shown = sources.cover.is_none() && !sources.layout.is_ring;
+    let closed = (access.is_closed && is_shown)
         .then(|| Row::tag(2, Tone::Bad, message!("closed to clients")).or(message!("closed")));
-    let bus = (access.is_bus_closed && sources.cover.is_none())
+    let bus = (access.is_bus_closed && is_shown)
         .then(|| Row::tag(1, Tone::Bad, message!("bus port closed")).or(message!("no bus")));
     closed.into_iter().chain(bus).chain(logins(scene)).chain(limit).chain(address).collect()
 }
@@ -132,7 +134,7 @@ pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {
 }
 
 /// In a task, a named client keeps its last answer, after the arrows have passed to another one.
-fn answer(sources: &Sources, client: &ClientCard) -> Option<Row> {
+pub(super) fn answer(sources: &Sources, client: &ClientCard) -> Option<Row> {
     let mut answers = sources.scene.things.answers.iter().filter(|_| sources.level.is_some());
     let answer = answers.find(|answer| answer.client == client.name)?;
     let tone = match answer.kind {

@@ -5,10 +5,13 @@ use hashslot_view::scene::{KeyChip, KeyState, Link, NodeScene, OpenSlot};
 use hashslot_view::{Layer, NodeOnStage, ProcessStatus, ValueSummary};
 
 use super::{Kind, RenderedRow, Row, Tone, key_count, verbatim};
+use crate::units::bytes;
 use crate::{Sources, duration};
 
 /// A value longer than this is left out to make room for the time to live.
 const VALUE_WITH_TTL_MAX: usize = 9;
+/// The size from which a key shows that in place of its value.
+const BIG_KEY_MIN: u64 = 1 << 20;
 
 pub fn open_slots(open: &[OpenSlot], is_narrow: bool) -> impl Iterator<Item = Row> + '_ {
     open.iter().map(move |&OpenSlot { slot, is_importing, peer }| {
@@ -69,7 +72,8 @@ pub(crate) fn mark_hidden_keys(
     kept: &mut [RenderedRow],
     count: u64,
 ) -> Option<Message> {
-    let is_stored = |row: &RenderedRow| matches!(row.kind, Kind::Key("" | "used" | "stale"));
+    let is_stored =
+        |row: &RenderedRow| matches!(row.kind, Kind::Key("" | "used" | "stale" | "big"));
     let is_count = |row: &RenderedRow| row.kind == Kind::KeyCount;
     let listed =
         |rows: &[RenderedRow]| rows.iter().filter(|row| is_stored(row) || is_count(row)).count();
@@ -100,6 +104,9 @@ fn key_row(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> R
     let value = chip.summary.as_ref().map_or_else(|| verbatim(&chip.value), ValueSummary::message);
     let quoted = quoted(chip.summary.as_ref());
     let (class, tone, (value, quoted)) = match chip.state {
+        KeyState::Present if chip.declared_bytes >= BIG_KEY_MIN => {
+            ("big", Tone::Warn, (verbatim(bytes(chip.declared_bytes)), None))
+        }
         KeyState::Present => {
             (if is_used { "used" } else { "" }, Tone::Plain, present(sources, chip, value, quoted))
         }
@@ -119,7 +126,7 @@ fn key_row(sources: &Sources, scene: &NodeScene, chip: &KeyChip, place: u8) -> R
     let is_moving = moving.any(|slots| (slots.first..=slots.last).contains(&chip.slot));
     let rank = match chip.state {
         KeyState::Lost | KeyState::Stranded | KeyState::Evicted => 5,
-        _ if is_used => 4,
+        _ if is_used || class == "big" => 4,
         _ if is_moving => 9,
         _ => 10 + 2 * place,
     };

@@ -65,7 +65,7 @@ fn chips(sources: &Sources, node: &NodeOnStage, knows: &[u16]) -> Vec<TableChip>
             true => "known",
             false => "unknown",
         };
-        TableChip { name: sources.locale.node(other.port), state }
+        TableChip { name: sources.locale.node(other.port), state, hue: None }
     };
     sources.stage.nodes.iter().filter(|other| other.port != node.port).map(chip).collect()
 }

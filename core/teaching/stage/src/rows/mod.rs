@@ -25,15 +25,18 @@ mod real_clients;
 mod real_node;
 mod replication;
 mod requests;
+mod ring;
 mod row;
 mod shop;
 mod slot_map;
+mod stores;
 mod suspicions;
 mod table;
 mod work;
 
 use hashslot_base::SimDuration;
 use hashslot_message::{Arg, Message, message, plural};
+use hashslot_view::scene::things::CardPart;
 use hashslot_view::{Layer, NodeOnStage};
 
 use crate::{Sources, duration};
@@ -41,7 +44,7 @@ pub(crate) use keys::mark_hidden_keys;
 pub use opinions::flag_name;
 pub use replication::LinkState;
 pub(crate) use row::most_important;
-pub use row::{Kind, RenderedRow, Row, SlotStrip, TableChip, Tone};
+pub use row::{Kind, LABEL_OVERHANG, RenderedRow, Row, SlotStrip, TableChip, Tone};
 
 /// The order of the layers on a card.
 const ORDER: [Layer; 11] = {
@@ -75,7 +78,10 @@ pub fn of_node(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     let mut others = simulated_rows(sources, node);
     others.retain(|other| rows.iter().all(|changed| changed.name != other.name));
     rows.extend(cover::rows(sources, node));
-    rows.extend(others);
+    rows.extend(others.into_iter().map(|row| match row.part {
+        Some(part) if sources.points_at(node.port, part) => row.changed(),
+        _ => row,
+    }));
 
     rows.extend(sources.real_node(node.port).into_iter().flat_map(real_node::rows));
     let invitations = sources.level.into_iter().flat_map(|level| &level.invitations);
@@ -94,7 +100,8 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         }
         return rows;
     };
-    if sources.level.is_some() {
+    let has_plain_rows = sources.level.is_some() || sources.layout.is_ring;
+    if has_plain_rows {
         rows.extend(level::rows(sources, node, scene));
     }
     rows.extend(addresses::own(sources, node));
@@ -109,13 +116,16 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
     if sources.layers.has(Layer::Keys) && !sources.layers.has(Layer::Clients) {
         rows.extend(clients::logins(scene));
     }
+    let is_chapter = sources.level.is_some_and(|level| level.shows_witnesses);
+    let has_stores = is_chapter && sources.layout.has_tiles && sources.cover.is_none();
     for layer in ORDER.into_iter().filter(|&layer| sources.layers.has(layer)) {
         rows.extend(match layer {
             Layer::Keys => keys::rows(sources, node, scene),
             Layer::Clients => clients::access(sources, scene),
-            Layer::Messages if sources.level.is_some() => Vec::new(),
+            Layer::Messages if has_plain_rows => Vec::new(),
             Layer::Messages => known_nodes::rows(sources, node, scene),
             Layer::Opinions => opinions::rows(sources, node, scene),
+            Layer::Disk if has_stores => vec![stores::disk(scene)],
             Layer::Replication => replication::rows(sources, node, scene),
             Layer::Disk => disk::rows(sources, node, scene),
             Layer::Memory => memory::rows(sources, node, scene),
@@ -126,6 +136,13 @@ fn simulated_rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
             Layer::Placement | Layer::Mesh => Vec::new(),
         });
     }
+
+    // What the text names is drawn, even without its layer.
+    let is_named =
+        |part| sources.points_at(node.port, part) && rows.iter().all(|it| it.part != Some(part));
+    let backlog = is_named(CardPart::Backlog).then(|| stores::backlog(sources, node, scene));
+    let disk = is_named(CardPart::Disk).then(|| stores::disk(scene));
+    rows.extend(backlog.flatten().into_iter().chain(disk));
     rows
 }
 

@@ -1,7 +1,7 @@
 //! A row of a card: a name on the left, and a value on the right.
 
 use hashslot_message::{Locale, Message, message};
-use hashslot_view::scene::things::TileState;
+use hashslot_view::scene::things::{CardPart, TileState};
 
 /// One line of a node's or client's card, with its text not yet translated.
 #[derive(Clone, Debug, PartialEq)]
@@ -19,8 +19,10 @@ pub struct Row {
     pub tone: Tone,
     /// Rows with a lower rank are kept when the card is full.
     pub rank: u8,
-    /// Whether the moment has changed it.
+    /// Whether the moment has changed it, or the text points at it.
     pub is_changed: bool,
+    /// The name by which a text can point at it.
+    pub part: Option<CardPart>,
 }
 
 /// A [`Row`] with its messages rendered in a locale. An absent message is an empty string.
@@ -37,6 +39,7 @@ pub struct RenderedRow {
     pub tone: Tone,
     pub rank: u8,
     pub is_changed: bool,
+    pub part: Option<CardPart>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -70,14 +73,23 @@ pub enum Kind {
     Covered,
     /// A node's table, as a chip for each other node. A narrow card has the name and value instead.
     Table(Vec<TableChip>),
+    /// A disk, which holds keys or is empty, and its label.
+    Disk { has_keys: bool },
+    /// A replication backlog, or the place of one that a design lacks, and its label.
+    Backlog { exists: bool },
 }
 
-/// A node in the table of another.
+/// The width by which the label of a table, which has no box, may be wider than a chip's name.
+pub const LABEL_OVERHANG: f64 = 8.0;
+
+/// A node in the table of another, or one of a node's ports.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TableChip {
     pub name: String,
     /// The CSS class for the state of the entry.
     pub state: &'static str,
+    /// The shard colour of the entry.
+    pub hue: Option<u16>,
 }
 
 /// A client's slot map, drawn as a strip. Ranges are `(start, end)`, as fractions of all slots.
@@ -127,6 +139,7 @@ impl Row {
             tone: Tone::Plain,
             rank,
             is_changed: false,
+            part: None,
         }
     }
 
@@ -150,6 +163,10 @@ impl Row {
 
     pub(crate) fn toned(self, tone: Tone) -> Row {
         Row { tone, ..self }
+    }
+
+    pub(crate) fn named(self, part: CardPart) -> Row {
+        Row { part: Some(part), ..self }
     }
 
     /// A cover that stands in for the answer to `question`.
@@ -191,6 +208,7 @@ impl Row {
             tone: self.tone,
             rank: self.rank,
             is_changed: self.is_changed,
+            part: self.part,
         }
     }
 }

@@ -136,6 +136,8 @@ pub struct Access {
     pub is_closed: bool,
     /// Whether a firewall has closed its bus port.
     pub is_bus_closed: bool,
+    /// The numbers of its client port and of its bus port.
+    pub ports: [u16; 2],
 }
 
 /// The name of the card of [`ClientRole::Prompt`].
@@ -166,6 +168,7 @@ pub(super) fn access(context: &Context, node: &Subject) -> Access {
         announced,
         announced_host: host.cloned(),
         is_closed: context.world.network().paths().is_closed(node.actor, Service::Client),
+        ports: [own_port, own.map_or(0, |addr| addr.bus_port)],
         is_bus_closed: context.world.network().paths().is_closed(node.actor, Service::Bus),
     }
 }

@@ -43,6 +43,8 @@ pub struct KeyChip {
     pub order: usize,
     /// The summary from which `value` is formatted; `None` if the key is absent.
     pub summary: Option<ValueSummary>,
+    /// The size that a `data` step has given the key; else 0.
+    pub declared_bytes: u64,
 }
 
 /// The state of a key on a node.
@@ -141,6 +143,7 @@ pub(super) fn of(context: &Context, followed: &Followed, node: &Subject) -> Keys
             ttl,
             state,
             order: first_use(context, key),
+            declared_bytes: keyspace.declared_bytes_of(key),
         };
         let gone =
             removal_reason(context, node, key).filter(|_| keyspace.get_stored(key).is_none());
@@ -219,14 +222,14 @@ fn removal_reason(context: &Context, node: &Subject, key: &Bytes) -> Option<KeyS
     let mut changes = history.calls.iter().rev().filter(is_change);
     let last = changes.next()?;
     let is_current = history.current_call().is_some_and(|call| call.position == last.position);
+    let is_open = node.server.node.open_slots().any(|(slot, _)| slot == slot_of_key(key));
     if last.is(&["migrate"]) {
-        let is_open = node.server.node.open_slots().any(|(slot, _)| slot == slot_of_key(key));
         return (is_current || is_open).then_some(KeyState::Moved);
     }
     if last.is_any(&["del", "unlink", "getdel", "flushall", "flushdb"]) {
         let had_it = changes.next().is_some_and(|before| before.keys.contains(&key));
         let is_last = history.calls.iter().rfind(|call| call.is_write)?.position == last.position;
-        return (is_last && had_it).then_some(KeyState::Deleted);
+        return ((is_last || is_open) && had_it).then_some(KeyState::Deleted);
     }
     // SET replaces the time to live; other writes keep it.
     let mut since_set = [last].into_iter().chain(changes);

@@ -267,7 +267,7 @@ fn nodes(context: &Context, followed: &keys::Followed) -> Vec<NodeScene> {
             access: clients::access(context, &subject),
             opinions: opinions::of(context, &subject),
             replication: replication::of(context, &subject),
-            disk: disk::of(followed, &subject),
+            disk: disk::of(context, followed, &subject),
             memory: memory::of(&subject),
             work: context.with_names(context.world.work_status(server)),
             channels: channels::of(followed, &subject),

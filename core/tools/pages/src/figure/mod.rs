@@ -4,6 +4,7 @@ mod block;
 pub mod live;
 mod moments;
 mod run;
+mod sight;
 
 use std::ops::Range;
 
@@ -14,6 +15,7 @@ use crate::{Article, Recording};
 pub use block::mistakes;
 pub use moments::{MomentRun, ShownMoment};
 pub use run::Run;
+pub use sight::warnings as sight_warnings;
 
 /// A longer step is not quoted in a caption. In characters.
 const QUOTED_STEP_MAX: usize = 60;

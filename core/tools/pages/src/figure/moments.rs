@@ -4,6 +4,7 @@ use hashslot_lab::request::{CursorRequest, LessonRequest, OpenRequest, PlayReque
 use hashslot_lab::task::TaskRequest;
 use hashslot_lab::{Lab, Request, RequestKind, ResponseKind, ViewState};
 use hashslot_lesson::format::Lesson;
+use hashslot_lesson::revisit::Cell;
 use hashslot_lesson::{Pause, RunnerRequest};
 use hashslot_message::{Locale, Message};
 use hashslot_stage::geometry::Size;
@@ -30,6 +31,19 @@ impl<'a> MomentRun<'a> {
 
     /// Plays up to the moment of the `look` block `block`; `None` if it never comes.
     pub fn play_to(&mut self, block: usize) -> Option<ShownMoment<'a>> {
+        let (lesson, lab) = (self.lesson, self.reach(block + 1)?);
+        ShownMoment::after(lab, lesson)
+    }
+
+    /// Plays a repair against a fault. The cells of its row must be played from the left.
+    pub fn play_cell(&mut self, cell: Cell) -> Option<ShownMoment<'a>> {
+        let (lesson, lab) = (self.lesson, self.reach(cell.block)?);
+        view_after(lab, TaskRequest::Repair(cell).into())?;
+        ShownMoment::after(lab, lesson)
+    }
+
+    /// Plays on until `block`, or a later one, is open.
+    fn reach(&mut self, block: usize) -> Option<&mut Lab> {
         let lesson = self.lesson;
         let lab = self.lab.get_or_insert_with(|| {
             let (file, source) = (lesson.file.clone(), lesson.source.clone());
@@ -39,7 +53,7 @@ impl<'a> MomentRun<'a> {
         });
 
         let mut shown = view_after(lab, CursorRequest::Show.into())?;
-        while shown.lesson.block <= block {
+        while shown.lesson.block < block {
             let request: RequestKind = match shown.lesson.ask {
                 _ if shown.lesson.pause == Pause::Away => PlayRequest::BackToLesson.into(),
                 RunnerRequest::Task { .. } => TaskRequest::Skip.into(),
@@ -50,9 +64,7 @@ impl<'a> MomentRun<'a> {
             };
             shown = view_after(lab, request)?;
         }
-
-        let shown = view_after(lab, CursorRequest::CatchUp.into())?;
-        shown.picture.exhibit.is_some().then_some(ShownMoment { lesson, shown })
+        Some(lab)
     }
 }
 
@@ -63,7 +75,18 @@ fn view_after(lab: &mut Lab, ask: RequestKind) -> Option<Box<ViewState>> {
     }
 }
 
-impl ShownMoment<'_> {
+impl<'a> ShownMoment<'a> {
+    /// The end of the playback that `lab` has begun.
+    fn after(lab: &mut Lab, lesson: &'a Lesson) -> Option<ShownMoment<'a>> {
+        let shown = view_after(lab, CursorRequest::CatchUp.into())?;
+        shown.picture.exhibit.is_some().then_some(ShownMoment { lesson, shown })
+    }
+
+    /// Whether a wide stage has a second side beside this one.
+    pub fn is_compared(&self) -> bool {
+        self.shown.picture.is_compared()
+    }
+
     /// The name of the side that the text is about.
     pub fn side(&self) -> Option<Message> {
         let experiment = self.shown.picture.experiment.as_ref()?;
@@ -87,7 +110,7 @@ impl ShownMoment<'_> {
             is_sandbox: false,
             key_slots: &[],
         };
-        let place = (self.lesson, experiment.block?);
+        let place = (self.lesson, experiment.block?, self.is_compared());
         Some(Figure::of_moment((&snapshot, &exhibit.pointed), place, size, locale))
     }
 }

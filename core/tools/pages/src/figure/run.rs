@@ -13,7 +13,7 @@ use hashslot_lesson::run_steps::RunStep;
 use hashslot_lesson::{StepRecord, run_steps as steps};
 use hashslot_message::Locale;
 use hashslot_stage::geometry::Size;
-use hashslot_stage::{EstimatedWidths, Figure as Drawing, MeshPicture, Snapshot};
+use hashslot_stage::{Figure as Drawing, News, Snapshot};
 use hashslot_view::Layer;
 use hashslot_view::mesh::Mesh;
 
@@ -104,19 +104,12 @@ impl<'a> Run<'a> {
 
     /// Draws the stage after the last step that has been played.
     pub fn draw(&mut self, size: Size, locale: &dyn Locale) -> Option<Drawing> {
-        if let Some(mesh) = self.mesh() {
-            let picture = MeshPicture {
-                mesh: &mesh,
-                scene: None,
-                size,
-                is_in_lab: false,
-                is_message_chosen: false,
-                span: SimDuration::ZERO,
-            };
-            let drawing = picture.draw(locale, &EstimatedWidths);
-            let text = vec![drawing.description.clone()];
-            return Some(Drawing { svg: drawing.into_svg(), placement: None, text });
-        }
+        let mesh = self.mesh();
+        let news = mesh.as_deref().map(|mesh| News {
+            mesh,
+            is_message_chosen: false,
+            span: SimDuration::ZERO,
+        });
 
         let state = self.state.as_ref()?;
         let snapshot = Snapshot {
@@ -127,6 +120,6 @@ impl<'a> Run<'a> {
             is_sandbox: false,
             key_slots: &[],
         };
-        Some(Drawing::of(&snapshot, self.lesson, size, locale))
+        Some(Drawing::with_news((&snapshot, news), self.lesson, size, locale))
     }
 }

@@ -5,6 +5,7 @@ use hashslot_lab::task::TaskRequest;
 use hashslot_lesson::exercise::Exercise;
 use hashslot_lesson::format::{Decision, Measure};
 use hashslot_lesson::task::{ChallengeRequest, StarState};
+use hashslot_view::Layer;
 use yew::prelude::*;
 
 use super::{ChallengeView, plan};
@@ -25,6 +26,8 @@ impl ChallengeView<'_> {
         let is_open = !level.is_day;
         let has_moves = !state.plan.is_empty();
         let finish = |id, label| buttons.challenge(id, label, ChallengeRequest::Finish);
+        let has_shop = challenge.layers.is_none_or(|layers| layers.has(Layer::Shop));
+        let go = if has_shop { t!("Open the shop") } else { t!("Let it run") };
         let goals = state.stars.iter().enumerate().map(|(at, star)| self.live_goal(at, star));
         let choices = challenge.choices.iter().enumerate().map(|(at, one)| self.choice(at, one));
         html! {
@@ -41,7 +44,7 @@ impl ChallengeView<'_> {
                 <Controls task={task.clone()} shown={shown.clone()} />
                 <p class="buttons level-buttons">
                     if self.is_prepared() {
-                        { finish("open-shop", t!("Open the shop")).enabled(is_open).primary() }
+                        { finish("open-shop", go).enabled(is_open).primary() }
                     }
                     { buttons.undo(state.can_undo && is_open).html() }
                     { buttons.hint(&task.hints) }

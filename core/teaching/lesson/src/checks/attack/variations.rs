@@ -189,7 +189,7 @@ fn visit_play(play: &Play, replace: &mut impl FnMut(Operand) -> Operand) -> Play
                 *key = quote_arg(&other);
             }
         }
-        Object::None | Object::Machine(_) => {}
+        Object::None | Object::Machine(_) | Object::Service(_) => {}
     }
     play
 }

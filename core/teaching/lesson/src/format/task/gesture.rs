@@ -4,7 +4,7 @@ use std::fmt;
 
 use hashslot_base::nearest;
 use hashslot_sim::redis_cli::{Mode, Subcommand};
-use hashslot_sim::step::{DomainAction, MachineStep, Port, Step};
+use hashslot_sim::step::{AddressStep, DomainAction, MachineStep, Port, Step};
 use serde::{Deserialize, Serialize};
 
 use crate::format::Tool;
@@ -59,6 +59,14 @@ pub enum Gesture {
     Wait,
     /// Cuts the path between two nodes.
     CutBetween,
+    /// Ends the cut between two nodes.
+    Mend,
+    /// Lets a node meet a peer that it does not know.
+    Introduce,
+    /// Closes one port of a node, as a firewall does.
+    ClosePort,
+    /// Opens a closed port.
+    OpenPort,
 }
 
 impl Gesture {
@@ -80,6 +88,7 @@ impl Gesture {
                 is_placement || matches!(*step.without_address(), Step::AddNode(_))
             }
             Gesture::Place => !is_placement,
+            Gesture::Introduce => step.only_waits(),
             _ => false,
         }
     }
@@ -93,7 +102,7 @@ impl fmt::Display for Gesture {
 }
 
 /// The name of each gesture in `tools:`.
-const NAMES: [(&str, Gesture); 21] = [
+const NAMES: [(&str, Gesture); 25] = [
     ("add master", Gesture::AddMaster),
     ("add replica", Gesture::AddReplica),
     ("move slots", Gesture::MoveSlots),
@@ -105,6 +114,10 @@ const NAMES: [(&str, Gesture); 21] = [
     ("cut off", Gesture::CutOff),
     ("cut between", Gesture::CutBetween),
     ("heal", Gesture::Heal),
+    ("mend", Gesture::Mend),
+    ("introduce", Gesture::Introduce),
+    ("close port", Gesture::ClosePort),
+    ("open port", Gesture::OpenPort),
     ("move key", Gesture::MoveKey),
     ("hand over", Gesture::HandOver),
     ("fail over", Gesture::FailOver),
@@ -201,6 +214,9 @@ impl GestureTool {
             | (CutLink | CutBetween, Step::Cut { .. })
             | (CutOff, Step::Partition(_))
             | (Heal, Step::Heal(_))
+            | (Mend, Step::Heal(Some(_)))
+            | (ClosePort, Step::Address(AddressStep::Close { only: Some(_), .. }))
+            | (OpenPort, Step::Address(AddressStep::Open { .. }))
             | (Place | AddMaster | AddReplica, Step::Machine(MachineStep::Place { .. })) => true,
             (Stop | Place, Step::Kill(node) | Step::Terminate(node)) => {
                 self.applies_to(node.number())
@@ -220,6 +236,7 @@ impl GestureTool {
                 matches!(subcommand(step), Some(Subcommand::Reshard(_) | Subcommand::Rebalance(_)))
             }
             (Remove, _) => matches!(subcommand(step), Some(Subcommand::DelNode { .. })),
+            (Introduce, _) => sends("CLUSTER MEET"),
             (Replicate, _) => sends("CLUSTER REPLICATE"),
             (MoveKey, _) => sends("MIGRATE"),
             (HandOver, _) => sends("CLUSTER SETSLOT"),

@@ -84,6 +84,8 @@ pub enum Measure {
     HighestEpoch,
     /// The pings that all nodes will send per second, if no further step is taken.
     PingsPerSecond,
+    /// The votes that masters have granted since the task began.
+    Votes,
 }
 
 impl Measure {
@@ -163,7 +165,7 @@ const OF_NODE: [(&str, OfNode); 4] = [
     ("stopped", Measure::Stopped),
 ];
 
-const NAMES: [(&str, Measure); 32] = [
+const NAMES: [(&str, Measure); 33] = [
     ("nodes", Measure::Nodes),
     ("masters", Measure::Masters),
     ("replicas", Measure::Replicas),
@@ -174,6 +176,7 @@ const NAMES: [(&str, Measure); 32] = [
     ("masters without keys", Measure::MastersWithoutKeys),
     ("masters without replica", Measure::MastersWithoutReplica),
     ("failovers", Measure::Failovers),
+    ("votes", Measure::Votes),
     ("cut links", Measure::CutLinks),
     ("open slots", Measure::OpenSlots),
     ("machines", Measure::Machines),

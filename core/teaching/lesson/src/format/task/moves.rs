@@ -3,6 +3,7 @@
 use std::fmt;
 
 use hashslot_base::{SLOT_COUNT, Slot, TextError, nearest};
+use hashslot_node::Service;
 use hashslot_sim::step::{ClientName, Line, Port, Step, VERBS, Verb};
 use serde::{Deserialize, Serialize};
 
@@ -70,6 +71,8 @@ pub enum Object {
     Range { target: Port, count: u32, first: Slot },
     /// The other end of a path.
     Peer(Port),
+    /// One of the node's two ports.
+    Service(Service),
 }
 
 impl Move {
@@ -141,11 +144,21 @@ fn after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     (is_whole && head.eq_ignore_ascii_case(words)).then(|| rest.trim())
 }
 
+fn word_for(service: Service) -> &'static str {
+    match service {
+        Service::Client => "client",
+        Service::Bus => "bus",
+    }
+}
+
 /// An example of the operands of `gesture`.
 fn operands(gesture: Gesture) -> &'static str {
     match gesture {
         Gesture::MoveSlots => " 7000 7001 5461",
-        Gesture::Replicate | Gesture::CutBetween => " 7004 7001",
+        Gesture::Replicate | Gesture::CutBetween | Gesture::Mend | Gesture::Introduce => {
+            " 7004 7001"
+        }
+        Gesture::ClosePort | Gesture::OpenPort => " 7001 bus",
         Gesture::Place => " 7003 m2",
         Gesture::PowerOff | Gesture::PowerOn => " m1",
         _ if gesture.is_button() => "",
@@ -184,10 +197,15 @@ impl Play {
                 }
             }
             (Replicate, [_, master]) => Object::Master(Port::parse(master)?),
-            (CutBetween, [_, peer]) => Object::Peer(Port::parse(peer)?),
+            (CutBetween | Mend | Introduce, [_, peer]) => Object::Peer(Port::parse(peer)?),
+            (ClosePort | OpenPort, [_, name]) => {
+                let mut services = [Service::Client, Service::Bus].into_iter();
+                Object::Service(services.find(|&it| word_for(it).eq_ignore_ascii_case(name))?)
+            }
             (Place, &[_, name]) => Object::Machine(name.into()),
             (MoveKey, [node, _, ..]) => Object::Key(operands[node.len()..].trim().into()),
-            (MoveSlots | Replicate | Place | CutBetween, _) => return None,
+            (MoveSlots | Replicate | Place | CutBetween | Mend | Introduce, _)
+            | (ClosePort | OpenPort, _) => return None,
             (_, [_]) => Object::None,
             _ => return None,
         };
@@ -205,6 +223,7 @@ impl fmt::Display for Move {
                     Object::None => Ok(()),
                     Object::Key(name) | Object::Machine(name) => write!(f, " {name}"),
                     Object::Master(other) | Object::Peer(other) => write!(f, " {other}"),
+                    Object::Service(service) => write!(f, " {}", word_for(*service)),
                     Object::Slots { target, count } => write!(f, " {target} {count}"),
                     Object::Range { target, count, first } => {
                         write!(f, " {target} {count} from {first}")

@@ -5,21 +5,18 @@
 
 use hashslot_base::{SimDuration, SlotRange};
 use hashslot_node::{Design, Fact, Health, Opinion, ReplicaReason};
-use hashslot_sim::event::EventKind;
 use serde::{Deserialize, Serialize};
 
+use super::Election;
+use super::deliveries::{GOSSIP_SHOWN, learnings};
 use crate::scene::{Candidacy, Context, Journal, NodeScene, Suspicion, Vote};
 use crate::{NodeOnStage, ProcessStatus, RoleOnStage};
 
-/// How long a node says why it has stepped down, and who has told it of a new node.
+/// How long a node says why it has stepped down, or that it has lost its dataset.
 const STEP_DOWN_SHOWN: SimDuration = SimDuration::from_secs(15);
-const GOSSIP_SHOWN: SimDuration = SimDuration::from_secs(60);
 
 /// The time for which news matters more than a gap in the table.
 const NEWS_FRESH: SimDuration = SimDuration::from_millis(500);
-
-/// The most indexed events that a frame searches for gossip.
-const NEWS_MAX: usize = 64;
 
 /// What a node believes, or is about to do because of that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,6 +38,8 @@ pub enum Belief {
     AwaitsTurn { rank: u64, left: SimDuration },
     /// The replica asks for votes.
     AsksForVotes,
+    /// The replica asks for votes, but the link to `voter`, whose vote it lacks, is cut.
+    CannotAsk { voter: u16 },
     /// The replica's election has ended without a majority.
     WasNotElected,
     /// The replica's copy is too old for an election.
@@ -53,6 +52,8 @@ pub enum Belief {
     Voted { candidate: u16 },
     /// The node has heard the claim of `winner`, and has become its replica.
     SteppedDown { winner: u16 },
+    /// A full resync from `master` has just replaced the replica's dataset, and orders are lost.
+    Overwritten { master: u16 },
     /// The node knows no owner of some slots, and therefore refuses all keys. `unheard` is their
     /// owner, if the node knows it only from gossip.
     LacksOwner { unheard: Option<u16> },
@@ -60,7 +61,13 @@ pub enum Belief {
     Learned { peer: u16, source: u16 },
 }
 
-pub(super) fn of(context: &Context, journal: &Journal, nodes: &[NodeScene]) -> Vec<(u16, Belief)> {
+/// `losers` are the nodes whose shard has lost orders that another of its nodes confirmed.
+pub(super) fn of(
+    context: &Context,
+    journal: &Journal,
+    nodes: &[NodeScene],
+    (elections, losers): (&[Election], &[u16]),
+) -> Vec<(u16, Belief)> {
     let running = || {
         let all = context.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
         all.filter_map(|node| Some((node, nodes.iter().find(|scene| scene.port == node.port)?)))
@@ -72,7 +79,8 @@ pub(super) fn of(context: &Context, journal: &Journal, nodes: &[NodeScene]) -> V
         .collect();
 
     let belief = |(node, scene): (&NodeOnStage, &NodeScene)| {
-        let belief = of_election(context, node, scene)
+        let belief = of_election(context, node, scene, elections)
+            .or_else(|| of_resync(context, node.port).filter(|_| losers.contains(&node.port)))
             .or_else(|| of_step_down(context, node))
             .or_else(|| of_failure(context, node, scene))
             .or_else(|| of_witness(context, node, &suspected))
@@ -84,7 +92,12 @@ pub(super) fn of(context: &Context, journal: &Journal, nodes: &[NodeScene]) -> V
     running().filter_map(belief).collect()
 }
 
-fn of_election(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Option<Belief> {
+fn of_election(
+    context: &Context,
+    node: &NodeOnStage,
+    scene: &NodeScene,
+    elections: &[Election],
+) -> Option<Belief> {
     if let Some(Vote::Granted { to, .. }) = scene.opinions.vote.filter(|_| !node.slots.is_empty()) {
         return Some(Belief::Voted { candidate: to });
     }
@@ -94,12 +107,41 @@ fn of_election(context: &Context, node: &NodeOnStage, scene: &NodeScene) -> Opti
             Belief::AwaitsTurn { rank: 0, left }
         }
         Candidacy::Waiting { rank, left } => Belief::AwaitsTurn { rank, left },
-        Candidacy::Asking { .. } if node.slots.is_empty() => Belief::AsksForVotes,
+        Candidacy::Asking { .. } if node.slots.is_empty() => {
+            let election = elections.iter().find(|it| it.candidate == node.port);
+            let voter = election.and_then(|it| unreachable_voter(context, it));
+            voter.map_or(Belief::AsksForVotes, |voter| Belief::CannotAsk { voter })
+        }
         Candidacy::Asking { .. } | Candidacy::Won { .. } => Belief::WasElected,
         Candidacy::Expired { .. } => Belief::WasNotElected,
         Candidacy::DataTooOld => Belief::IsTooOld,
         Candidacy::Unasked => Belief::TookOver,
     })
+}
+
+/// A running master that has not voted in `election`, and that its candidate cannot reach.
+fn unreachable_voter(context: &Context, election: &Election) -> Option<u16> {
+    let stage = context.stage;
+    let votes = |node: &&NodeOnStage| node.truth == ProcessStatus::Running && !node.slots.is_empty();
+    let is_cut = |voter: &u16| {
+        stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (election.candidate, *voter))
+    };
+
+    let voters = stage.nodes.iter().filter(votes).map(|node| node.port);
+    voters.filter(is_cut).find(|&voter| election.tokens.iter().all(|it| it.voter != voter))
+}
+
+fn of_resync(context: &Context, port: u16) -> Option<Belief> {
+    let world = context.world;
+    let facts = context.facts_at(port);
+    let (event, fact) = facts.iter().rfind(|(_, fact)| matches!(fact, Fact::FullSyncDone { .. }))?;
+    let Fact::FullSyncDone { of, .. } = **fact else { return None };
+
+    // The first resync of a new replica replaces nothing.
+    let was_linked = facts.iter().any(|(_, fact)| matches!(fact, Fact::MasterLinkLost { .. }));
+    let is_recent = world.now().since(event.at) < STEP_DOWN_SHOWN;
+    let master = context.ports.get(of)?;
+    (was_linked && is_recent).then_some(Belief::Overwritten { master })
 }
 
 fn of_step_down(context: &Context, node: &NodeOnStage) -> Option<Belief> {
@@ -211,14 +253,6 @@ pub(super) fn gaps(context: &Context) -> Vec<(u16, SlotRange)> {
 
 /// The latest name that gossip has brought to the node at `port` within `span`.
 fn of_gossip(context: &Context, journal: &Journal, port: u16, span: SimDuration) -> Option<Belief> {
-    let (world, history) = (context.world, &context.history);
-    let past = &journal.news[..journal.news.partition_point(|&at| at < history.until)];
-    let events = past.iter().rev().take(NEWS_MAX).filter_map(|&at| history.trace.get(at));
-    let recent = events.take_while(|it| it.at > world.origin() && world.now().since(it.at) < span);
-
-    recent.filter(|event| context.port_of(event.id.owner) == Some(port)).find_map(|event| {
-        let EventKind::Fact(fact) = &event.kind else { return None };
-        let Fact::PeerLearned { peer, from: Some(source) } = **fact else { return None };
-        Some(Belief::Learned { peer: context.ports.get(peer)?, source: context.ports.get(source)? })
-    })
+    let mut own = learnings(context, journal, span).into_iter().filter(|it| it.node == port);
+    own.find_map(|it| Some(Belief::Learned { peer: it.peer, source: it.source? }))
 }

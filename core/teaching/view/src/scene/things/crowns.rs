@@ -110,7 +110,7 @@ pub(super) fn elections(context: &Context, nodes: &[NodeScene], crowns: &[Crown]
             crown.port == node.port
                 && crown.succession == Succession::Elected
                 && crown.has_predecessor
-                && !crown.is_outdated
+                && (!crown.is_outdated || crown.has_rival)
         };
         let is_recent = matches!(
             node.opinions.candidacy,

@@ -6,7 +6,9 @@
 mod answers;
 mod beliefs;
 mod cables;
+mod crossing;
 mod crowns;
+mod deliveries;
 mod pointed;
 mod sides;
 mod tiles;
@@ -19,8 +21,10 @@ use crate::ProcessStatus;
 pub use answers::{Answer, AnswerKind};
 pub use beliefs::Belief;
 pub use cables::{Cable, CableState};
+pub use crossing::Crossing;
 pub use crowns::{Crown, Election, Succession, Token};
-pub use pointed::Pointed;
+pub use deliveries::{Content, Delivery};
+pub use pointed::{CardPart, Pointed};
 pub use tiles::{KeyWay, NodeTiles, Tile, TileState};
 
 /// The things at one instant. A large cluster and another node's view have only `sides`, if any.
@@ -40,6 +44,10 @@ pub struct Things {
     pub crowns: Vec<Crown>,
     /// The elections that are under way, or that explain a crown.
     pub elections: Vec<Election>,
+    /// The bus messages that explain what nodes know.
+    pub deliveries: Vec<Delivery>,
+    /// The big key that is on its way to another node.
+    pub crossing: Option<Crossing>,
     /// The nodes on each side of a partition, the smallest side first; empty without one.
     pub sides: Vec<Vec<u16>>,
     /// The last answer that each named client has had.
@@ -103,16 +111,24 @@ pub(super) fn of(
 
     let cables = cables::of(context, nodes);
     let crowns = crowns::of(context, shards);
+    let elections = crowns::elections(context, nodes, &crowns);
+    let tiles = tiles::of(context, shards);
+    let has_losses = |port: u16| tiles.iter().any(|it| it.port == port && !it.lost.is_empty());
+    let ports = nodes.iter().map(|node| node.port).filter(|&port| !has_losses(port));
+    let losers = Vec::from_iter(ports.filter(|&port| peers(shards, port).any(has_losses)));
+
     Things {
-        tiles: tiles::of(context, shards),
+        tiles,
         way: tiles::way(context, follow),
-        beliefs: beliefs::of(context, journal, nodes),
+        beliefs: beliefs::of(context, journal, nodes, (&elections, &losers)),
         gaps: beliefs::gaps(context),
-        elections: crowns::elections(context, nodes, &crowns),
+        deliveries: deliveries::of(context, journal, nodes, &elections),
+        crossing: crossing::of(context, nodes),
         answers: answers::of(context),
         troubled_shard: troubled_shard(context, shards, &cables),
         cables,
         crowns,
+        elections,
         sides,
     }
 }

@@ -7,9 +7,9 @@ use hashslot_view::mesh::{Knowledge, Mesh, MeshNode, News, NewsKind};
 use crate::draw::pen::Pen;
 use crate::draw::shapes::{group, path, rect};
 use crate::geometry::{Rect, px};
+use crate::layout::ring::HEADLINE_HEIGHT;
 use crate::{Font, Markup, duration};
 
-pub const HEADLINE_HEIGHT: f64 = 56.0;
 /// The time axis grows in these steps, so that it seldom moves.
 const AXIS_STEP_MS: u64 = 5_000;
 
