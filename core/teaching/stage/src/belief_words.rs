@@ -86,7 +86,7 @@ impl Words {
             Belief::AsksForVotes => Words::new(Tone::Own, message!("Vote for me?")),
             Belief::CannotAsk { voter } => {
                 Words::new(Tone::Bad, message!("I cannot ask {node}", node = Arg::Node(voter)))
-                    .or(message!("Too few votes"))
+                    .or(message!("Stuck"))
             }
             Belief::WasNotElected => {
                 Words::new(Tone::Bad, message!("Too few votes")).or(message!("Not elected"))

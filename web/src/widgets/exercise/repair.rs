@@ -18,8 +18,8 @@ pub fn outcome(repairs: &Repairs, results: &Results, cell: Cell) -> Html {
 
     // The author's reason is about the other result.
     let unforeseen = || match holds {
-        true => t!("With your moves, this repair holds. We had not expected that!"),
-        false => t!("With your moves, this repair fails. We had not expected that!"),
+        true => t!("This repair holds against your moves."),
+        false => t!("Your own moves already break this repair. The picture shows how."),
     };
     let reason = results.reason(repairs, cell).map_or_else(|| unforeseen().into(), inline_md);
     html! { <p class={if holds { "holds" } else { "fails" }}>{ reason }</p> }

@@ -1,8 +1,8 @@
 //! Old copies: keys that a master loads from a snapshot, in slots that it has given away since.
 //!
 //! Redis 7.0 marks such slots as importing, which looks like an interrupted migration. To finish it
-//! would revive keys that clients have deleted at the owner. But the snapshot can also hold the last
-//! copy of a key that the owner has lost, and only the history tells the two apart.
+//! would revive keys that clients have deleted at the owner. But the snapshot can also hold the
+//! last copy of a key that the owner has lost, and only the history tells the two apart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;

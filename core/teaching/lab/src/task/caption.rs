@@ -1,6 +1,7 @@
 //! The sentence about the latest event of a level. It uses no term that the levels do not teach.
 
 use hashslot_base::SimDuration;
+use hashslot_lesson::format::Gesture;
 use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Design, Designs, Health};
 use hashslot_sim::event::EventKind;
@@ -25,6 +26,10 @@ impl Workspace {
             || shown.picture.stage.nodes.iter().filter(|node| node.truth == ProcessStatus::Running);
         let designs = shown.picture.scene.designs;
         if shown.is_caught_up {
+            if action.moves.iter().any(|it| it.gesture() == Some(Gesture::Introduce)) {
+                return Some(message!("You have sent CLUSTER MEET. The answer is OK."));
+            }
+
             let has_cluster = shown.picture.stage.nodes.iter().any(|node| !node.slots.is_empty());
             if has_cluster && running().all(|node| node.health == Health::Fail) {
                 return Some(message!("The cluster is down."));
@@ -36,8 +41,13 @@ impl Workspace {
             let is_master = |port: Port| {
                 running().any(|node| node.port == port.number() && node.role == RoleOnStage::Master)
             };
-            let mut winners = wins.filter_map(|mark| actor(mark.position));
-            let node = winners.find(|winner| winner.port().is_some_and(is_master))?;
+            let winners = wins.filter_map(|mark| actor(mark.position));
+            let mut winners = winners.filter(|winner| winner.port().is_some_and(is_master));
+            let node = winners.next()?;
+            if let Some(other) = winners.find(|other| *other != node) {
+                return Some(message!("{other} and {node} have both taken over.", other, node));
+            }
+
             let has_sentinels =
                 shown.picture.stage.nodes.iter().any(|node| node.role == RoleOnStage::Sentinel);
             return Some(match designs {

@@ -101,7 +101,10 @@ pub fn draw(sources: &Sources, layout: &Layout, labels: &mut Labels) -> (Markup,
             labels.reserve(Rect::around(route.end(), 10.0, 10.0));
         }
 
-        let Some(tag) = Tag::place(sources, &wordings(sources, content), &route, labels) else {
+        // Without an arrow, a label in the middle could belong to a cable that crosses there.
+        let seats = if content == Content::Introduction { &SEATS[3..] } else { &SEATS };
+        let Some(tag) = Tag::place(sources, &wordings(sources, content), (&route, seats), labels)
+        else {
             continue;
         };
         labels.lit.push((Pointed::Delivery(from, to), tag.area));
@@ -134,7 +137,7 @@ impl Tag {
     fn place(
         sources: &Sources,
         wordings: &[Message],
-        route: &Route,
+        (route, seats): (&Route, &[f64]),
         labels: &mut Labels,
     ) -> Option<Tag> {
         let (size, measure) = (labels.font, sources.measure);
@@ -165,8 +168,9 @@ impl Tag {
                 ],
                 false => vec![(0.0, 0.0)],
             };
-            let places =
-                shifts.into_iter().flat_map(|(x, y)| SEATS.map(|it| route.at(it).plus(x, y)));
+            let places = shifts
+                .into_iter()
+                .flat_map(|(x, y)| seats.iter().map(move |&it| route.at(it).plus(x, y)));
             Some(Tag { lines: lines.clone(), area: labels.place(extent, places)?, size })
         })
     }

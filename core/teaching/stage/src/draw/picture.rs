@@ -334,12 +334,13 @@ mod tests {
     use crate::tests::{Monospace, Run};
     use crate::{Cover, LayoutPlan, LessonNeeds};
 
-    /// The picture of four shards after `lines`, with all layers but the shop.
+    /// The picture of four shards after `lines`, in rows, with all layers but the shop.
     fn picture(lines: &[&str], cover: Option<&Cover>) -> Picture {
         let run = Run::of(4, 1, lines);
         let (snapshot, front) = (run.snapshot(), &run.lesson.front);
         let needs = LessonNeeds { has_client_rows: true, ..LessonNeeds::default() };
-        let layers = Layer::ALL.into_iter().filter(|&layer| layer != Layer::Shop).collect();
+        let is_shown = |layer: &Layer| !matches!(layer, Layer::Shop | Layer::Mesh);
+        let layers = Layer::ALL.into_iter().filter(is_shown).collect();
         let size = Size { width: 1020.0, height: 730.0 };
         let layout = LayoutPlan::of(&snapshot, &front.cluster, needs, layers).layout(size);
         let sources =

@@ -12,6 +12,8 @@ use crate::markup::{Attribute, Element};
 use crate::{Density, Layout, Markup, Sources, hue_class};
 
 const PLUS: &str = "M-5 0h10M0-5v10";
+/// Two arrowheads that meet.
+const TOGETHER: &str = "M-6-4l4 4-4 4M6-4l-4 4 4 4";
 /// The length of the gap in a cut cable, which has room for its handle.
 const GAP: f64 = 32.0;
 /// The width of a cable that also carries copies.
@@ -102,10 +104,10 @@ impl Ring {
             let can_cut = cable.state == State::Whole
                 && sources.level.is_some_and(|level| level.cables.contains(&cable.ends));
             let handle = match cable.state {
-                _ if cable.can_join(sources) => {
-                    let class = if cable.state == State::Cut { "joiner mend" } else { "joiner" };
-                    Some(cables::handle(class, PLUS, at))
+                State::Cut if cable.can_join(sources) => {
+                    Some(cables::handle("joiner mend", TOGETHER, at))
                 }
+                _ if cable.can_join(sources) => Some(cables::handle("joiner", PLUS, at)),
                 State::Cut => {
                     handles.push(path(&["torn"], strokes_of_x(at, 9.0)));
                     continue;

@@ -263,7 +263,7 @@ fn table(chips: &[TableChip], area: Rect, size: f64, measure: &dyn TextMeasure) 
     let chip = |(index, chip): (usize, &TableChip)| {
         let place = Rect::at(area.left + step * index as f64, area.top, step - 3.0, area.height());
         let name = text(&chip.name, Font::Sans, size, place.centre(), "middle");
-        let hue = if chip.state == "member" { hue_class(chip.hue) } else { "" };
+        let hue = if matches!(chip.state, "member" | "added") { hue_class(chip.hue) } else { "" };
         let shape = match chip.state.starts_with("door") {
             true => {
                 let arch = head(place.width(), place.height(), place.height() / 2.0);

@@ -292,7 +292,8 @@ impl LayoutPlan {
     }
 
     /// Makes room for the `named` things: it leaves out the shards that have neither one of them
-    /// nor a fault, if another side takes half the room or three rows of cards leave none for tiles.
+    /// nor a fault, if another side takes half the room or three rows of cards leave none for
+    /// tiles.
     #[must_use]
     pub fn for_text(mut self, named: &[Pointed], is_compared: bool) -> LayoutPlan {
         let names_tiles = named.iter().any(|thing| matches!(thing, Pointed::Tiles(..)));

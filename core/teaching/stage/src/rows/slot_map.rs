@@ -60,7 +60,7 @@ pub fn of_node(sources: &Sources, port: u16) -> Option<Row> {
             .collect(),
         stale: gaps.iter().map(parts).collect(),
     };
-    Some(Row::new(Kind::Map(strip), 9, message!("its map"), None).toned(Tone::Warn))
+    Some(Row::new(Kind::Map(strip), 9, message!("slot map"), None).toned(Tone::Warn))
 }
 
 pub fn rows(sources: &Sources, client: &ClientCard) -> Vec<Row> {

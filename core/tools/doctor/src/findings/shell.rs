@@ -157,8 +157,8 @@ fn arguments(case: &Case, words: &[Word]) -> Option<Vec<String>> {
     Some(args)
 }
 
-/// The shell line that marks a slot as migrating. If only the target has the slot open, it must have
-/// no keys there: they could be old copies, to which ASK would then lead clients.
+/// The shell line that marks a slot as migrating. If only the target has the slot open, it must
+/// have no keys there: they could be old copies, to which ASK would then lead clients.
 fn resume(case: &Case, open: &SlotMove) -> Option<String> {
     let mark = set_slot(case, open, open.source, "MIGRATING")?;
     if !open.is_one_sided {

@@ -91,7 +91,7 @@ impl Network<'_> {
 
     /// The words below a node that has forgotten the subject, with a bar for the rest of its ban.
     ///
-    /// It gives way to the label of a message, because the panel of the curve also tells of the ban.
+    /// It gives way to the label of a message, because the curve's panel also tells of the ban.
     fn note(&self, pen: Pen, node: &MeshNode, labels: &mut Labels) -> Option<Element> {
         let (state, words) = state_of(node, self.mesh.news, false);
         let area = self.area_of(node.port);
@@ -101,7 +101,7 @@ impl Network<'_> {
 
         let time = node.ban.map(|left| message!("{time}", time = duration(left)));
         let mut place = |words: Message| {
-            let extent = (pen.width(&words, Font::Sans, 12.0).max(area.width()), 19.0);
+            let extent = ((pen.width(&words, Font::Sans, 12.0) + 2.0).max(area.width()), 19.0);
             Some((labels.place(extent, [Point::new(area.x_at(0.5), area.bottom + 15.0)])?, words))
         };
         let (found, words) = place(words).or_else(|| place(time?))?;

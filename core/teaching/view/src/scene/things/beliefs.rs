@@ -122,7 +122,8 @@ fn of_election(
 /// A running master that has not voted in `election`, and that its candidate cannot reach.
 fn unreachable_voter(context: &Context, election: &Election) -> Option<u16> {
     let stage = context.stage;
-    let votes = |node: &&NodeOnStage| node.truth == ProcessStatus::Running && !node.slots.is_empty();
+    let votes =
+        |node: &&NodeOnStage| node.truth == ProcessStatus::Running && !node.slots.is_empty();
     let is_cut = |voter: &u16| {
         stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (election.candidate, *voter))
     };
@@ -134,7 +135,8 @@ fn unreachable_voter(context: &Context, election: &Election) -> Option<u16> {
 fn of_resync(context: &Context, port: u16) -> Option<Belief> {
     let world = context.world;
     let facts = context.facts_at(port);
-    let (event, fact) = facts.iter().rfind(|(_, fact)| matches!(fact, Fact::FullSyncDone { .. }))?;
+    let (event, fact) =
+        facts.iter().rfind(|(_, fact)| matches!(fact, Fact::FullSyncDone { .. }))?;
     let Fact::FullSyncDone { of, .. } = **fact else { return None };
 
     // The first resync of a new replica replaces nothing.
