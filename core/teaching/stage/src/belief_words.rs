@@ -102,6 +102,12 @@ impl Words {
                 Words::new(Tone::Own, message!("I voted for {node}", node = Arg::Node(candidate)))
                     .or(message!("I voted"))
             }
+            Belief::Refused { candidate } => {
+                let node = Arg::Node(candidate);
+                Words::new(Tone::Warn, message!("No vote for {node}", node))
+                    .then(message!("I have just voted"))
+                    .or(message!("not {node}", node))
+            }
 
             Belief::SteppedDown { winner } => {
                 let reason = match designs.has(Design::LastClaimWins) {

@@ -33,8 +33,11 @@ pub fn failover_sentence(stage: &Stage, scene: &Scene) -> Option<Message> {
         Some(sentence)
     });
     let waiting = || {
-        let (port, _) =
-            candidates().find(|(_, state)| matches!(state, Candidacy::Waiting { .. }))?;
+        let waits = candidates().filter_map(|(port, state)| match state {
+            Candidacy::Waiting { left, .. } => Some((left, port)),
+            _ => None,
+        });
+        let (_, port) = waits.min()?;
         let node = Arg::Node(port);
         Some(message!("{node} is about to ask for votes.", node))
     };

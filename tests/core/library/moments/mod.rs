@@ -3,6 +3,7 @@
 mod covers;
 pub mod drawn;
 mod framing;
+mod things;
 mod topics;
 
 use hashslot_base::SimRng;

@@ -6,6 +6,7 @@ use hashslot_lesson::format::{Block, Markdown};
 use hashslot_lesson::revisit::Focus;
 use yew::prelude::*;
 
+use crate::browser::dom::element;
 use crate::browser::locale::t;
 use crate::lab::Lesson;
 use crate::lab::client::{LabClient, use_lab_client};
@@ -41,6 +42,11 @@ pub fn neighbours(lesson: &Lesson, look: usize, open: usize) -> [Option<usize>; 
     let before = passed.iter().rfind(|&&at| at < look);
     let after = passed.iter().find(|&&at| at > look);
     [before, after].map(|at| at.copied().filter(|&at| is_moment(&lesson.blocks[at])))
+}
+
+/// Whether the paragraph of the pictured moment is still hidden, because its event is to come.
+pub fn is_text_waiting() -> bool {
+    element("main[data-playing=true] .moment.pictured").is_some()
 }
 
 /// A handler that shows `moment` again, or with `None` the learner's place in the text.

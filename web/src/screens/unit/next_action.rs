@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use hashslot_lab::request::LessonRequest;
+use hashslot_lab::request::{CursorRequest, LessonRequest};
 use hashslot_lesson::format::{Block, Exchange};
 use yew::prelude::*;
 
-use super::moment::back_button;
+use super::moment::{back_button, is_text_waiting};
 use crate::browser::locale::{t, tn};
 use crate::lab::client::{LabClient, use_lab_client};
 use crate::lab::model::{Action, Arrival, DueFigure, Figures};
@@ -102,10 +102,15 @@ pub fn NextAction(props: &Props) -> Html {
     let client = use_lab_client();
     let go_on = |class: &'static str, label: String, act: Rc<dyn Fn(&LabClient)>| {
         let (back, client) = (back_button(&client, props.before), client.clone());
+        // Next never leads past a paragraph that has not appeared yet.
+        let onclick = move |_| match is_text_waiting() {
+            true => client.look(CursorRequest::CatchUp),
+            false => act(&client),
+        };
         html! {
             <p class="go-on">
                 <button id="primary" class={classes!("primary", class)} type="button" data-once=""
-                    onclick={move |_| act(&client)}>{ label }</button>
+                    {onclick}>{ label }</button>
                 { back }
             </p>
         }

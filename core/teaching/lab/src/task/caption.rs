@@ -6,6 +6,7 @@ use hashslot_message::{Arg, Message, message};
 use hashslot_node::{Design, Designs, Health};
 use hashslot_sim::event::EventKind;
 use hashslot_sim::step::{Domain, DomainAction, MachineStep, Port, Step};
+use hashslot_view::scene::things::{Crown, Succession};
 use hashslot_view::{Actor, Milestone, Names, ProcessStatus, RoleOnStage, describe_event};
 
 use crate::{ViewState, Workspace};
@@ -35,19 +36,22 @@ impl Workspace {
                 return Some(message!("The cluster is down."));
             }
 
+            let is_new_rival = |it: &&Crown| it.has_rival && it.succession != Succession::Founded;
+            let rivals =
+                Vec::from_iter(shown.picture.scene.things.crowns.iter().filter(is_new_rival));
+            if let [one, other] = rivals[..] {
+                let (one, other) = (Arg::Node(one.port), Arg::Node(other.port));
+                return Some(message!("{one} and {other} have both taken over.", one, other));
+            }
+
             // A winner may have stepped back since, or a rival may have won after it.
             let latest = marks.take_while(|mark| mark.moment != Milestone::Step);
             let wins = latest.filter(|mark| mark.moment == Milestone::Won);
             let is_master = |port: Port| {
                 running().any(|node| node.port == port.number() && node.role == RoleOnStage::Master)
             };
-            let winners = wins.filter_map(|mark| actor(mark.position));
-            let mut winners = winners.filter(|winner| winner.port().is_some_and(is_master));
-            let node = winners.next()?;
-            if let Some(other) = winners.find(|other| *other != node) {
-                return Some(message!("{other} and {node} have both taken over.", other, node));
-            }
-
+            let mut winners = wins.filter_map(|mark| actor(mark.position));
+            let node = winners.find(|winner| winner.port().is_some_and(is_master))?;
             let has_sentinels =
                 shown.picture.stage.nodes.iter().any(|node| node.role == RoleOnStage::Sentinel);
             return Some(match designs {

@@ -91,11 +91,10 @@ fn table(sources: &Sources, own: &NodeScene) -> Vec<Row> {
     chips.chunks(per_row).map(row).collect()
 }
 
-/// The client port and the bus port, while the task is about them or any node has a closed one.
+/// The client port and the bus port, while the task is about them or one is closed.
 fn doors(sources: &Sources, own: &NodeScene) -> Option<Row> {
-    let has_closed = |it: &NodeScene| it.access.is_closed || it.access.is_bus_closed;
-    let is_topic = sources.level.is_some_and(|level| level.has_doors)
-        || sources.scene.nodes.iter().any(has_closed);
+    let has_closed = own.access.is_closed || own.access.is_bus_closed;
+    let is_topic = has_closed || sources.level.is_some_and(|level| level.has_doors);
     if !is_topic || sources.cover.is_some() {
         return None;
     }

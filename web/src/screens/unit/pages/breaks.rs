@@ -54,7 +54,8 @@ impl Frame<'_> {
         if !due.is_empty() && !self.fits(&[&due[..], &controls].concat(), slack) {
             self.set_has_more(true);
             let page = self.first_page_of(&due);
-            if page != due || has_exercise {
+            let is_last = due[page.len()..].iter().all(|&index| self.parts.all[index].is_aside());
+            if !is_last || has_exercise {
                 self.parts.show(&page);
                 set_flag(self.column, "data-exercise", false);
                 return true;

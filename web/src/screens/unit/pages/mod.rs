@@ -13,12 +13,14 @@ mod parts;
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::{document, window};
+use hashslot_lab::request::CursorRequest;
 use hashslot_lesson::revisit::Focus;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{Element, MutationObserver, MutationObserverInit, Node, ScrollLogicalPosition};
 use yew::prelude::*;
 
+use super::moment::is_text_waiting;
 use super::resume;
 use crate::browser::dom::{element, focus_in_place, is_displayed, is_within, scroll_to, set_flag};
 use crate::browser::locale::t;
@@ -75,15 +77,20 @@ pub fn Pages(props: &Props) -> Html {
     use_effect_with((), |()| || drop(element(TEXT).map(|text| Parts::of(&text))));
 
     // Whatever a button of the row answers, the answer is in the text.
-    use_effect_with((is_covered, client, props.column.clone()), |(is_covered, client, column)| {
-        let (column, client) = (column.get().filter(|_| *is_covered), client.clone());
-        let uncover = move |_: &Event| client.dispatch(Action::ShowOutput(false));
-        let listener = column.map(|column| EventListener::new(&column, "click", uncover));
-        move || drop(listener)
-    });
+    use_effect_with(
+        (is_covered, client.clone(), props.column.clone()),
+        |(is_covered, client, column)| {
+            let (column, client) = (column.get().filter(|_| *is_covered), client.clone());
+            let uncover = move |_: &Event| client.dispatch(Action::ShowOutput(false));
+            let listener = column.map(|column| EventListener::new(&column, "click", uncover));
+            move || drop(listener)
+        },
+    );
 
     let on_next = move |_: MouseEvent| {
-        if !is_covered {
+        if is_text_waiting() {
+            client.look(CursorRequest::CatchUp);
+        } else if !is_covered {
             mark_page_seen();
             show_page(false);
         }
@@ -177,7 +184,7 @@ fn keep_focus(has_more: bool) {
 }
 
 fn mark_page_seen() {
-    let Some(text) = element(TEXT) else { return };
+    let Some(text) = element(TEXT).filter(|_| !is_text_waiting()) else { return };
     descendants(&text, "[data-shown]").iter().for_each(mark_seen);
 }
 

@@ -4,7 +4,7 @@
 //! and that of a replica about its own master.
 
 use hashslot_base::{SimDuration, SlotRange};
-use hashslot_node::{Design, Fact, Health, Opinion, ReplicaReason};
+use hashslot_node::{Design, Fact, FullSyncReason, Health, Opinion, ReplicaReason, VoteRefused};
 use serde::{Deserialize, Serialize};
 
 use super::Election;
@@ -50,6 +50,8 @@ pub enum Belief {
     TookOver,
     /// The master has just voted for `candidate`.
     Voted { candidate: u16 },
+    /// The master has just denied its vote to `candidate`, because it has voted for another.
+    Refused { candidate: u16 },
     /// The node has heard the claim of `winner`, and has become its replica.
     SteppedDown { winner: u16 },
     /// A full resync from `master` has just replaced the replica's dataset, and orders are lost.
@@ -80,6 +82,7 @@ pub(super) fn of(
 
     let belief = |(node, scene): (&NodeOnStage, &NodeScene)| {
         let belief = of_election(context, node, scene, elections)
+            .or_else(|| of_refusal(context, node.port, scene))
             .or_else(|| of_resync(context, node.port).filter(|_| losers.contains(&node.port)))
             .or_else(|| of_step_down(context, node))
             .or_else(|| of_failure(context, node, scene))
@@ -133,17 +136,31 @@ fn unreachable_voter(context: &Context, election: &Election) -> Option<u16> {
 }
 
 fn of_resync(context: &Context, port: u16) -> Option<Belief> {
-    let world = context.world;
     let facts = context.facts_at(port);
-    let (event, fact) =
-        facts.iter().rfind(|(_, fact)| matches!(fact, Fact::FullSyncDone { .. }))?;
+    let (event, fact) = facts.iter().rfind(|(_, it)| matches!(it, Fact::FullSyncDone { .. }))?;
     let Fact::FullSyncDone { of, .. } = **fact else { return None };
-
-    // The first resync of a new replica replaces nothing.
-    let was_linked = facts.iter().any(|(_, fact)| matches!(fact, Fact::MasterLinkLost { .. }));
-    let is_recent = world.now().since(event.at) < STEP_DOWN_SHOWN;
     let master = context.ports.get(of)?;
-    (was_linked && is_recent).then_some(Belief::Overwritten { master })
+
+    // A replica without a history had nothing to lose.
+    let reason = context.facts_at(master).into_iter().rev().find_map(|(_, fact)| match *fact {
+        Fact::FullSyncStarted { replica, why } if replica.port == port => Some(why),
+        _ => None,
+    });
+    let is_recent = context.world.now().since(event.at) < STEP_DOWN_SHOWN;
+    (reason? != FullSyncReason::FirstSync && is_recent).then_some(Belief::Overwritten { master })
+}
+
+/// The candidate that the master has last refused, if that was because of an earlier vote.
+fn of_refusal(context: &Context, port: u16, scene: &NodeScene) -> Option<Belief> {
+    let Vote::Refused { to: candidate } = scene.opinions.vote? else { return None };
+    let why = context.facts_at(port).into_iter().rev().find_map(|(_, fact)| match *fact {
+        Fact::VoteRefused { why, .. } => Some(why),
+        _ => None,
+    })?;
+
+    let has_voted =
+        matches!(why, VoteRefused::AlreadyVoted { .. } | VoteRefused::VotedRecently { .. });
+    has_voted.then_some(Belief::Refused { candidate })
 }
 
 fn of_step_down(context: &Context, node: &NodeOnStage) -> Option<Belief> {
