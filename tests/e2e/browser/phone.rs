@@ -56,7 +56,7 @@ async fn chapters_hold_still_on_a_phone_on_its_side() {
 #[tokio::test]
 async fn a_chapter_can_be_played_at_200_percent() {
     const CHECK: &str = "return reader.readOn(phone.checkZoomedPage);";
-    let screen = Screen { width: 195, height: 332 };
+    let screen = Screen::ZOOMED_PHONE;
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
     let chapter = BuiltinLesson::find("is-it-really-dead").unwrap();

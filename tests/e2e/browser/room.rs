@@ -73,13 +73,13 @@ async fn a_remote_moves_a_slider_hands_a_unit_over_and_leads_on_to_the_next() {
     let page = browser.open(&address, WIDE, Theme::Light).await;
 
     page.page_down_to(".slide.task p:not(:empty)").await;
-    page.wait_for_text(".task-buttons", "Run the script").await;
+    page.wait_for_text(".task-buttons", "Ann asks 7003").await;
     page.page_down().await;
-    page.wait_for_text(".turn-top h1", "Move 1 of 4 Stop 7002").await;
+    page.wait_for_text(".turn-top h1", "Move 1 of 3 Introduce 7003 to 7001").await;
 
     page.page_down_to(".slide .lesson-figure").await;
     page.find(".slide:not([data-fit='0']) .live-figure .picture").await;
-    page.wait_for_text(".slide figcaption", "each dot is a ping").await;
+    page.wait_for_text(".slide figcaption", "Move the slider").await;
     for servers in ["6", "12", "24", "48"] {
         page.wait_for_text(".slide .picture", &format!("of {servers} nodes")).await;
         page.page_down().await;

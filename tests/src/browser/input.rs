@@ -41,7 +41,7 @@ impl InputDevice {
 /// A position in the viewport, in CSS pixels.
 pub type Point = (f64, f64);
 
-/// The smallest target that WCAG 2.2 AA allows (2.5.8), in CSS pixels.
+/// The smallest target that WCAG 2.2 AA allows (2.5.8), in CSS pixels without zoom.
 const TARGET_MIN: f64 = 24.0;
 /// The number of move events in a swipe or a drag.
 const MOVE_STEPS: u32 = 8;
@@ -128,7 +128,9 @@ impl Page {
             panic!("{selector} cannot be tapped: {problem}");
         }
         let number = |name: &str| reached[name].as_f64().expect("a box has numbers");
-        let (width, height) = (number("width"), number("height"));
+        let is_zoomed = self.evaluate("return innerWidth;").await == Screen::ZOOMED_PHONE.width;
+        let zoom = if is_zoomed { 2.0 } else { 1.0 };
+        let (width, height) = (zoom * number("width"), zoom * number("height"));
         assert!(
             width >= TARGET_MIN && height >= TARGET_MIN,
             "{selector} is too small for a finger: {width} x {height}"

@@ -21,6 +21,8 @@ impl Screen {
     pub const LAPTOP: Screen = Screen { width: 1366, height: 650 };
     pub const TABLET: Screen = Screen { width: 1024, height: 768 };
     pub const PHONE: Screen = Screen { width: 390, height: 844 };
+    /// A phone of 390 by 664 at 200 %, on which a CSS pixel is twice as large for a finger.
+    pub const ZOOMED_PHONE: Screen = Screen { width: 195, height: 332 };
     /// A classroom projector.
     pub const PROJECTOR: Screen = Screen { width: 1920, height: 1080 };
 }

@@ -87,8 +87,13 @@ pub fn assemble(lessons: &Lessons, translations: &Translations) -> Result<Texts>
     Ok(assets)
 }
 
+/// Joins the parts, without the lines that are only a comment.
 fn style_sheet(parts: &[&str]) -> Result<String> {
-    parts.iter().map(|name| read(&root().join(format!("web/static/css/{name}.css")))).collect()
+    let part = |name: &&str| read(&root().join(format!("web/static/css/{name}.css")));
+    let whole: String = parts.iter().map(part).collect::<Result<_>>()?;
+
+    let is_comment = |line: &str| line.starts_with("/*") && line.find("*/") == Some(line.len() - 2);
+    Ok(whole.split_inclusive('\n').filter(|line| !is_comment(line.trim())).collect())
 }
 
 /// `{"first": id, "picture": svg, "lessons": [[id, html], ...]}`. `first` is chapter 1,

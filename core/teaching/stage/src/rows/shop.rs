@@ -1,7 +1,7 @@
 //! The shop layer on a node's card: its load, and the counts and names of its tiles.
 
 use hashslot_message::{message, plural};
-use hashslot_view::scene::things::{NodeTiles, TileState};
+use hashslot_view::scene::things::{CableState, NodeTiles, TileState};
 use hashslot_view::shop::{ServerSales, ShopState};
 use hashslot_view::{Layer, NodeOnStage, ProcessStatus, RoleOnStage};
 
@@ -41,6 +41,7 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         }
     }
     rows.extend(sources.tiles_of(node.port).into_iter().flat_map(legends));
+    rows.extend(overwrite(sources, node));
 
     // In a task, the count of all keys gives way to that of the keys in trouble.
     let has_legend = sources.is_plain() && rows.iter().any(|it| matches!(it.kind, Kind::Legend(_)));
@@ -49,6 +50,17 @@ pub fn rows(sources: &Sources, node: &NodeOnStage) -> Vec<Row> {
         rows.push(row.or_count(node.keys));
     }
     rows
+}
+
+/// Warns of the keys that a full resync is about to replace with fewer.
+fn overwrite(sources: &Sources, node: &NodeOnStage) -> Option<Row> {
+    let mut cables = sources.scene.things.cables.iter();
+    let cable = cables.find(|it| it.replica == node.port && it.state == CableState::Syncing)?;
+    let (own, new) = (node.keys, sources.node(cable.master)?.keys);
+
+    let long = plural!(own, "{count} key will become {new}", "{count} keys will become {new}", new);
+    let row = Row::tag(2, Tone::Bad, long).or(verbatim(format!("{own} \u{2192} {new}")));
+    (new < own && sources.is_plain()).then_some(row)
 }
 
 /// Names each kind of tile that needs attention, on the card that has it.

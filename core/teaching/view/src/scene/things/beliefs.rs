@@ -122,17 +122,20 @@ fn of_election(
     })
 }
 
-/// A running master that has not voted in `election`, and that its candidate cannot reach.
+/// A running master that the candidate cannot reach, if the others are too few for a majority.
 fn unreachable_voter(context: &Context, election: &Election) -> Option<u16> {
     let stage = context.stage;
     let votes =
         |node: &&NodeOnStage| node.truth == ProcessStatus::Running && !node.slots.is_empty();
-    let is_cut = |voter: &u16| {
-        stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == (election.candidate, *voter))
+    let is_missed = |&voter: &u16| {
+        let ends = (election.candidate, voter);
+        stage.faults.iter().any(|it| it.is_cut && (it.from, it.to) == ends)
+            && election.tokens.iter().all(|it| it.voter != voter)
     };
 
     let voters = stage.nodes.iter().filter(votes).map(|node| node.port);
-    voters.filter(is_cut).find(|&voter| election.tokens.iter().all(|it| it.voter != voter))
+    let (missed, others): (Vec<u16>, Vec<u16>) = voters.partition(is_missed);
+    missed.first().copied().filter(|_| (others.len() as u64) < election.needed)
 }
 
 fn of_resync(context: &Context, port: u16) -> Option<Belief> {
