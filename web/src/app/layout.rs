@@ -52,9 +52,8 @@ pub struct Layout<'a> {
 /// The classes of the root element that follow from the model.
 fn classes_of(model: &Model) -> Classes {
     let of_activity = match model.activity() {
-        Activity::Lesson => None,
+        Activity::Lesson | Activity::Incident(_) => None,
         Activity::Task(_) => Some("in-level"),
-        Activity::Incident(incident) => incident.is_open().then_some("investigating"),
         Activity::Sandbox(_) => Some("in-sandbox"),
     };
     let of_mode = match &model.mode {
@@ -73,6 +72,7 @@ fn classes_of(model: &Model) -> Classes {
         is_opening(model).then_some("opening"),
         model.tab().map(|_| "with-dock"),
         of_activity,
+        model.is_investigating().then_some("investigating"),
         model.is_in_unit().then_some("in-unit"),
         model.shows_steps().then_some("with-steps"),
         model.is_workshop().then_some("in-workshop"),

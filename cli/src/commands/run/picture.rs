@@ -45,6 +45,8 @@ impl Play {
     fn why_hidden(&self) -> Option<&'static str> {
         if self.player.incident().is_some_and(|incident| !incident.has_ended()) {
             Some("An incident has no picture. Ask the nodes, as in 7000> CLUSTER NODES.")
+        } else if self.player.is_on_call() {
+            Some("A call has no picture. Ask the nodes, as in 7000> CLUSTER NODES.")
         } else if !self.withheld.is_empty() {
             Some("The picture comes after your prediction.")
         } else if self.player.task().is_some_and(|task| task.hides_slots) {

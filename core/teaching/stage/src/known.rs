@@ -1,4 +1,4 @@
-//! The picture of an open incident: the cluster as far as the learner has asked about it.
+//! The picture of an open incident or call: the cluster as far as the learner has asked about it.
 //!
 //! Its only input is what replies have shown. So the places and the colours of the cards cannot
 //! give the hidden fault away.
@@ -9,6 +9,7 @@ use hashslot_message::Locale;
 use hashslot_node::Opinion;
 use hashslot_view::scene::Scene;
 use hashslot_view::scene::things::{Crown, Succession};
+use hashslot_view::shop::Shop;
 use hashslot_view::{Layer, RoleOnStage};
 
 use crate::geometry::Size;
@@ -21,22 +22,28 @@ const COLUMNS_MIN: usize = 3;
 
 /// All that a learner has found out about the nodes of an incident.
 #[derive(Clone, Copy, Debug)]
-pub struct KnownCluster<'a>(pub &'a [KnownNode]);
+pub struct KnownCluster<'a> {
+    /// What the replies have shown.
+    pub nodes: &'a [KnownNode],
+    /// The customers of a call, without the nodes that they ask.
+    pub shop: Option<&'a Shop>,
+}
 
 impl<'a> KnownCluster<'a> {
     /// Lays out the nodes on a stage of this size.
     pub fn layout(self, size: Size) -> Layout {
-        LayoutPlan::known(self.columns()).layout(size)
+        LayoutPlan::known(self.columns(), self.shop.is_some()).layout(size)
     }
 
     /// Draws the nodes.
     pub fn draw(self, layout: &Layout, locale: &dyn Locale, measure: &dyn TextMeasure) -> Drawing {
-        let nodes = self.0.iter().map(|node| self.observed(node)).collect();
+        let nodes = self.nodes.iter().map(|node| self.observed(node)).collect();
         let observed = ObservedCluster { nodes, ring: Vec::new() };
 
         let shards = observed.nodes.iter().map(|node| (node.port, node.shard)).collect();
-        let mut scene = Scene { shards, ..Scene::default() };
-        scene.things.crowns = self.0.iter().filter(|node| owns_slots(node)).map(crown).collect();
+        let mut scene = Scene { shards, shop: self.shop.cloned(), ..Scene::default() };
+        scene.things.crowns =
+            self.nodes.iter().filter(|node| owns_slots(node)).map(crown).collect();
 
         let snapshot = Snapshot {
             stage: &observed.topology(),
@@ -46,7 +53,8 @@ impl<'a> KnownCluster<'a> {
             is_sandbox: false,
             key_slots: &[],
         };
-        let staging = (&Staging::default(), [Layer::Replication].into_iter().collect());
+        let staging =
+            (&Staging::default(), [Layer::Replication, Layer::Shop].into_iter().collect());
         let sources = Sources {
             observed: Some(&observed),
             known: Some(self),
@@ -56,7 +64,7 @@ impl<'a> KnownCluster<'a> {
     }
 
     pub(crate) fn node(self, port: u16) -> Option<&'a KnownNode> {
-        self.0.iter().find(|node| node.port == port)
+        self.nodes.iter().find(|node| node.port == port)
     }
 
     /// The port at the top of the column of `node`: that of its known master, or else its own.
@@ -69,11 +77,11 @@ impl<'a> KnownCluster<'a> {
     /// Puts each known replica below its master. The nodes of which nothing is known fill the gaps.
     fn columns(self) -> Columns {
         let has_replica =
-            |port| self.0.iter().any(|other| other.port != port && self.head_of(other) == port);
+            |port| self.nodes.iter().any(|other| other.port != port && self.head_of(other) == port);
         let is_head = |node: &&KnownNode| {
             role_of(node) == Some(RoleOnStage::Master) || has_replica(node.port)
         };
-        let unattached = self.0.iter().filter(|node| self.head_of(node) == node.port);
+        let unattached = self.nodes.iter().filter(|node| self.head_of(node) == node.port);
         let (mut heads, mut loose): (Vec<_>, Vec<_>) = unattached.partition(is_head);
 
         let missing = COLUMNS_MIN.saturating_sub(heads.len()).min(loose.len());
@@ -83,8 +91,10 @@ impl<'a> KnownCluster<'a> {
         let mut columns: Vec<Vec<ColumnEntry>> = Vec::new();
         for (index, head) in (0..).zip(heads) {
             let hue = (role_of(head) == Some(RoleOnStage::Master)).then_some(index);
-            let replicas =
-                self.0.iter().filter(|it| it.port != head.port && self.head_of(it) == head.port);
+            let replicas = self
+                .nodes
+                .iter()
+                .filter(|it| it.port != head.port && self.head_of(it) == head.port);
             let members = [head].into_iter().chain(replicas);
             columns.push(members.map(|node| ColumnEntry { port: node.port, hue }).collect());
         }

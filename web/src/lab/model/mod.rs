@@ -246,9 +246,9 @@ impl Model {
         self.shown.as_ref().and_then(|shown| shown.task()).is_some_and(|level| level.is_day)
     }
 
-    /// Whether an incident is open.
+    /// Whether an incident or a call is open.
     pub fn is_investigating(&self) -> bool {
-        matches!(self.activity(), Activity::Incident(incident) if incident.is_open())
+        self.shown.as_ref().is_some_and(|shown| shown.known_nodes().is_some())
     }
 
     /// The open tab of the dock. There is none during an incident, since it would show the cause.

@@ -1,4 +1,4 @@
-//! The stage of an open incident: the picture of the course, with only what replies have shown.
+//! The stage of an open incident or call: the usual picture, with only what replies have shown.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -24,9 +24,9 @@ pub fn KnownNodes(Props { shown, lesson }: &Props) -> Html {
     let open = use_state_eq(|| None::<Target>);
     let on_node =
         use_callback(open.setter(), |hit: Hit, open| open.set(Some(Target::Node(hit.port()))));
-    let Some(incident) = shown.incident() else { return Html::default() };
+    let Some(nodes) = shown.known_nodes() else { return Html::default() };
 
-    let cluster = KnownCluster(&incident.nodes);
+    let cluster = KnownCluster { nodes, shop: shown.picture.scene.shop.as_ref() };
     let picture = size.map(|size| {
         let layout = Rc::new(cluster.layout(size));
         let drawing = cluster.draw(&layout, locale::current(), &BrowserFonts);
@@ -39,7 +39,7 @@ pub fn KnownNodes(Props { shown, lesson }: &Props) -> Html {
         }
     });
 
-    let which = open.filter(|_| !incident.has_ended());
+    let which = open.filter(|_| shown.incident().is_none_or(|it| !it.has_ended()));
     let on_open = Callback::from(move |which| open.set(which));
     html! {
         <section class="stage known" aria-label={t!("What you have found out")} ref={root}>

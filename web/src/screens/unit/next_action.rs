@@ -6,6 +6,7 @@ use hashslot_lab::request::{CursorRequest, LessonRequest};
 use hashslot_lesson::format::{Block, Exchange};
 use yew::prelude::*;
 
+use super::challenge::start_label;
 use super::moment::{back_button, is_text_waiting};
 use crate::browser::locale::{t, tn};
 use crate::lab::client::{LabClient, use_lab_client};
@@ -23,7 +24,7 @@ pub enum Next {
     /// Leaves the result of an exercise for the lesson's own run.
     Return,
     /// Leaves it for the challenge, which has a cluster of its own.
-    Challenge,
+    Challenge { is_call: bool },
     /// Shows the next named moment, with its paragraph.
     Moment,
     /// Puts the figure at which the text has stopped on the stage.
@@ -41,7 +42,7 @@ impl Next {
         match lesson.blocks.get(block) {
             _ if revealed.is_held || revealed.is_trying => Some(Next::Watch),
             Some(Block::Task(task)) if must_return(state) && task.challenge().is_some() => {
-                Some(Next::Challenge)
+                Some(Next::Challenge { is_call: task.is_call() })
             }
             _ if must_return(state) => Some(Next::Return),
             _ if state.pause == Pause::Away || state.can_read_on() => None,
@@ -130,8 +131,8 @@ pub fn NextAction(props: &Props) -> Html {
             }
         }
         Next::Return => next("return", Rc::new(LabClient::leave_result)),
-        Next::Challenge => {
-            let label = t!("Start the challenge \u{2192}");
+        &Next::Challenge { is_call } => {
+            let label = start_label(is_call);
             go_on("to-challenge", label, Rc::new(LabClient::leave_for_challenge))
         }
         Next::Moment => next("to-moment", Rc::new(|client| client.act(LessonRequest::Continue))),

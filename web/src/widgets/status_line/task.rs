@@ -53,6 +53,9 @@ pub fn remark(shown: &ViewState, level: &TaskState) -> Html {
 /// The sentence about the displayed instant of a level.
 pub fn caption(shown: &ViewState) -> Option<String> {
     let level = shown.task()?;
+    if shown.call().is_some() {
+        return Some(t!("Each card shows the last answer that you got."));
+    }
 
     let redis = shown.picture.experiment.as_ref().and_then(|experiment| experiment.redis.as_ref());
     if let Some(redis) = redis {

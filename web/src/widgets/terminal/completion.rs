@@ -58,7 +58,10 @@ fn operands(name: &str, vocabulary: &Vocabulary) -> Vec<String> {
 pub fn next_words(sender: &Sender, typed: &str, vocabulary: &Vocabulary) -> (String, Vec<String>) {
     let (before, begun) = split_last(typed);
     match matches(sender, typed, vocabulary) {
-        found if typed.is_empty() => (String::new(), [&vocabulary.openings[..], &found].concat()),
+        found if typed.is_empty() => {
+            let words = vocabulary.whole_commands().unwrap_or(found);
+            (String::new(), [&vocabulary.openings[..], &words].concat())
+        }
         found if !begun.is_empty() && found.iter().all(|word| word.eq_ignore_ascii_case(begun)) => {
             let whole = format!("{typed} ");
             let found = matches(sender, &whole, vocabulary);

@@ -35,7 +35,10 @@ pub fn use_task(
 ) {
     let (screen, client, is_phone) = (screen.clone(), client.clone(), use_is_phone());
     let level = props.shown.as_ref().and_then(|shown| shown.task());
-    let cluster = level.map(|level| (props.lesson.clone(), level.challenge.is_some()));
+    let cluster = level.map(|level| {
+        let round = level.challenge.as_ref().map(|it| it.call.as_ref().map(|call| call.round));
+        (props.lesson.clone(), round)
+    });
     let open = props.source.as_deref().zip(props.shown.as_deref());
     let task = open.and_then(|(lesson, shown)| current_task(lesson, shown));
     let port = task.and_then(recipients::named_by).or_else(|| open?.1.ports.first().copied());

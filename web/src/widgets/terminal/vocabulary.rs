@@ -65,7 +65,7 @@ impl Vocabulary {
         let chips = || stores().flat_map(|keys| &keys.chips);
         let mut slots: BTreeSet<u16> =
             stores().flat_map(|keys| &keys.open).map(|open| open.slot.number()).collect();
-        let known = shown.incident().into_iter().flat_map(|incident| &incident.nodes);
+        let known = shown.known_nodes().into_iter().flatten();
         slots.extend(known.flat_map(|node| &node.open_slots).flat_map(|seen| &seen.value));
         if slots.is_empty() {
             slots.extend(chips().map(|key| key.slot.number()));
@@ -95,6 +95,15 @@ impl Vocabulary {
             found.sort_by_cached_key(rank);
             found
         })
+    }
+
+    /// The task's commands, if each is one short phrase without alternatives.
+    pub fn whole_commands(&self) -> Option<Vec<String>> {
+        let phrase = |form: &CommandForm| match &form.instances()[..] {
+            [only] if only.len() < PHRASE_MAX => Some(only.clone()),
+            _ => None,
+        };
+        self.commands.iter().map(phrase).collect::<Option<Vec<_>>>().filter(|all| !all.is_empty())
     }
 
     /// Extends `word` by the following ones for which the task leaves no choice, to save taps.

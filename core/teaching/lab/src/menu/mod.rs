@@ -213,7 +213,12 @@ impl Menus<'_> {
 
     fn of_node(self, port: u16) -> Vec<Item> {
         if self.shown.task().is_some() {
-            let offered = task::of_node(self.shown, port, self.selection);
+            let call = current_task(self.lesson, self.shown).filter(|task| task.is_call());
+            let ask = |command: String| {
+                Item::line(Message::verbatim(&command), format!("{port}> {command}"))
+            };
+            let mut offered = Vec::from_iter(call.into_iter().flat_map(Task::questions).map(ask));
+            offered.extend(task::of_node(self.shown, port, self.selection));
             return [offered, section(vec![gestures::type_command(port)])].concat();
         }
 

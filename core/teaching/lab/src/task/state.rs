@@ -9,7 +9,8 @@ use hashslot_message::Message;
 use hashslot_sim::World;
 use hashslot_sim::step::Step;
 use hashslot_view::scene::{Change, Entry, KeyFocus, MessageKind, Party, Scene, scene};
-use hashslot_view::{hashing, shortened, stage};
+use hashslot_view::shop::Shop;
+use hashslot_view::{Stage, hashing, shortened, stage};
 use serde::{Deserialize, Serialize};
 
 use super::WorkshopState;
@@ -138,6 +139,9 @@ impl Workspace {
         self.simplify_scene(shown, &level);
         shown.replay_from = level.replay_from;
         shown.mode = Mode::Task(level.into());
+        if shown.call().is_some() {
+            conceal(shown);
+        }
     }
 
     /// Shows the learner's last command and client again, if a hidden step has sent one since.
@@ -214,7 +218,7 @@ impl Workspace {
             origin: world.origin(),
             frame_ms: clip.as_ref().and_then(|clip| clip.frame_ms(now)),
             replay_from: clip.and_then(|clip| Some(clip.start()?.since(world.origin()))),
-            caption: self.caption(shown),
+            caption: self.caption(shown).filter(|_| !self.player.is_on_call()),
             workshop: self.workshop_state(block),
         }
     }
@@ -260,6 +264,18 @@ impl Workspace {
             scene.focus = asked_keys(task, &level.met);
         }
     }
+}
+
+/// Leaves only the shop in the picture of an open call. Its nodes are drawn from the replies.
+fn conceal(shown: &mut ViewState) {
+    let picture = &mut shown.picture;
+    let shop = picture.scene.shop.take();
+    let shop = shop.map(|shop| Shop { visits: Vec::new(), servers: Vec::new(), ..shop });
+
+    picture.scene = Scene { shop, ..Scene::default() };
+    picture.stage =
+        Stage { nodes: Vec::new(), ring: Vec::new(), faults: Vec::new(), ..picture.stage };
+    (shown.now, shown.violation, shown.marks) = (None, None, Vec::new());
 }
 
 fn has_field(task: &Task) -> bool {

@@ -9,9 +9,10 @@ use hashslot_base::{NodeId, SimDuration};
 use hashslot_lesson::LessonState;
 use hashslot_lesson::exercise::Exercise;
 use hashslot_lesson::format::{Block, Lesson};
-use hashslot_lesson::incident::IncidentState;
+use hashslot_lesson::incident::{IncidentState, KnownNode};
 use hashslot_lesson::readable::Format;
 use hashslot_lesson::revisit::Results;
+use hashslot_lesson::task::CallState;
 use hashslot_lesson::task::Offer;
 use hashslot_message::Message;
 use hashslot_view::scene::Scene;
@@ -137,6 +138,19 @@ impl ViewState {
     /// The state of the incident, if the lesson is one.
     pub fn incident(&self) -> Option<&IncidentState> {
         if let Mode::Incident(incident) = &self.mode { Some(incident) } else { None }
+    }
+
+    /// The call that is under way. Its result ends it.
+    pub fn call(&self) -> Option<&CallState> {
+        let level = self.task()?;
+        let state = level.challenge.as_ref().filter(|it| it.block == level.block)?;
+        state.call.as_ref().filter(|_| state.result.is_none())
+    }
+
+    /// What the learner has found out about the nodes, while an incident or a call hides the rest.
+    pub fn known_nodes(&self) -> Option<&[KnownNode]> {
+        let of_incident = self.incident().filter(|it| it.is_open()).map(|it| &it.nodes[..]);
+        of_incident.or_else(|| Some(&self.call()?.nodes))
     }
 
     /// The state of the sandbox, if one is open.

@@ -58,6 +58,8 @@ pub enum TaskFlaw {
     StarMissed([(bool, Option<u64>); 3]),
     /// A wrong way gets all stars.
     WrongWins([(bool, Option<u64>); 3]),
+    /// The solution for another victim of a call gets all stars.
+    OtherSolutionWins,
     /// Doing nothing gets a star.
     IdleStar([(bool, Option<u64>); 3]),
     /// The solution of an experiment does the same harm to Redis.
@@ -120,6 +122,10 @@ impl TaskFlaw {
             TaskFlaw::WrongWins(stars) => (
                 "this wrong way gets three stars",
                 with_stars("make a star stricter, or list this way under `also:`", stars),
+            ),
+            TaskFlaw::OtherSolutionWins => (
+                "the solution for another victim gets three stars here",
+                "choose victims that need different moves, or the learner need not look".into(),
             ),
             TaskFlaw::IdleStar(stars) => (
                 "doing nothing gets a star",

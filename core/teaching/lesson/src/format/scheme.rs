@@ -78,6 +78,7 @@ struct ChallengeScheme {
     choices: Vec<(String, Vec<String>)>,
     stars: Vec<Vec<Wanted>>,
     has_ordered_stars: bool,
+    victims: Vec<Vec<String>>,
 }
 
 #[derive(PartialEq)]
@@ -204,6 +205,7 @@ impl ChallengeScheme {
             choices: choices.collect(),
             stars: challenge.stars.iter().map(|star| Wanted::of_task(&star.wanted)).collect(),
             has_ordered_stars: challenge.has_ordered_stars,
+            victims: challenge.victims.iter().map(|victim| victim.values.clone()).collect(),
         }
     }
 }

@@ -102,6 +102,7 @@ impl<'a> Attempt<'a> {
                 true => moved_keys(self.before.world(), self.session.world()),
                 false => 0,
             },
+            ..Counters::default()
         };
         Evidence { counters, ..Evidence::new(self.session, steps) }
     }

@@ -1,4 +1,4 @@
-//! The knowledge that a learner has gathered about each node during an incident.
+//! The knowledge that a learner has gathered about each node during an incident or a call.
 //!
 //! It is read from the text that the learner has seen, never from the nodes. So it can be out of
 //! date, or be one node's wrong opinion of another; each item says who said it, and when.
@@ -59,6 +59,10 @@ pub struct KnownNode {
     pub is_linked: Option<Seen<bool>>,
     /// The slots that the node has marked as MIGRATING or IMPORTING.
     pub open_slots: Option<Seen<Vec<u16>>>,
+    /// The node's replication offset.
+    pub offset: Option<Seen<u64>>,
+    /// The node's answer to DBSIZE.
+    pub keys: Option<Seen<u64>>,
     /// The message in the last line of the node's log.
     pub log: Option<Seen<String>>,
     /// The observations that a healthy cluster would not show.
@@ -145,7 +149,7 @@ pub(super) fn first_of(slots: &[impl ToString]) -> Option<Message> {
 }
 
 /// The knowledge of a learner about all nodes.
-#[derive(Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Knowledge {
     nodes: BTreeMap<u16, KnownNode>,
     /// The last command of each of the learner's prompts.

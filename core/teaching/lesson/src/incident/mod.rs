@@ -46,6 +46,7 @@ use crate::format::Markdown;
 pub use attempt::{Attempt, name_the_cause};
 pub use cause::{CauseQuestion, NamedCause};
 pub use checks::{CheckResult, IncidentCheck};
+pub(crate) use knowledge::Knowledge;
 pub use knowledge::{Contact, KnownNode, Seen};
 pub use next_failure::{NextFailure, TriedFailure};
 pub use settings::{SettingFlaw, SettingFlawKind};

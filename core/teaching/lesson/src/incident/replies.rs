@@ -1,5 +1,5 @@
-//! Parses node state from output that the learner saw: ROLE, INFO, CLUSTER INFO, CLUSTER NODES,
-//! `--cluster check`, logs and connection errors. Nothing is inferred from filtered-out lines.
+//! Parses node state from output that the learner saw: ROLE, INFO, DBSIZE, CLUSTER INFO, CLUSTER
+//! NODES, `--cluster check`, logs and connection errors. Nothing is inferred from filtered lines.
 
 use std::collections::BTreeMap;
 
@@ -58,6 +58,10 @@ impl Reader<'_> {
         match spec_of(command).map(|spec| spec.name) {
             Some("role") => self.role(node, &lines),
             Some("info" | "cluster|info") => self.info(node, &lines),
+            Some("dbsize") => {
+                let count = last.rsplit(' ').next().and_then(|count| count.parse().ok());
+                self.node(node).keys = count.and_then(|count| self.seen(count, node));
+            }
             Some("cluster|nodes") => self.cluster_nodes(node, &lines),
             Some("cluster|replicate") if last == "OK" => self.replicate(node, command),
             _ => {}
@@ -117,6 +121,10 @@ impl Reader<'_> {
         }
         if let Some(&status) = fields.get("master_link_status") {
             self.node(node).is_linked = self.seen(status == "up", node);
+        }
+        let offset = fields.get("slave_repl_offset").or(fields.get("master_repl_offset"));
+        if let Some(offset) = offset.and_then(|offset| offset.parse().ok()) {
+            self.node(node).offset = self.seen(offset, node);
         }
         if let Some(&state) = fields.get("cluster_state") {
             let health = if state == "ok" { Health::Ok } else { Health::Fail };

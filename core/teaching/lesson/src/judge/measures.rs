@@ -22,6 +22,9 @@ pub struct Counters {
     pub began: Option<Time>,
     pub moves: u32,
     pub moved_keys: u64,
+    pub undos: u32,
+    /// The number of its first steps that only read, before any move.
+    pub questions: usize,
 }
 
 impl Evidence<'_> {
@@ -101,6 +104,12 @@ impl Evidence<'_> {
             Measure::Unconfirmed => sales.unconfirmed,
             Measure::Lost => sales.lost,
             Measure::Moves => self.counters.moves.into(),
+            Measure::Undos => self.counters.undos.into(),
+            Measure::Questions => self.counters.questions as u64,
+            Measure::QuestionsTo(node) => {
+                let questions = self.steps.iter().take(self.counters.questions);
+                count(questions.filter(|it| it.step.ports().contains(&node)))
+            }
             Measure::MovedKeys => self.counters.moved_keys,
             Measure::Redirects => self.steps.iter().map(|step| u64::from(step.redirects())).sum(),
         }

@@ -4,9 +4,10 @@ use hashslot_sim::Session;
 
 use super::Player;
 use crate::format::{Challenge, Move, Task, WrittenMove};
+use crate::incident::Knowledge;
 use crate::task::{
-    Action, ActionKind, ChallengeRequest, ChallengeState, DayBar, Score, StarState, chart,
-    close_shop, evidence, final_plan, moves_in, run_day, run_hidden,
+    Action, ActionKind, CallState, ChallengeRequest, ChallengeState, DayBar, Score, StarState,
+    chart, close_shop, evidence, final_plan, moves_in, run_day, run_hidden,
 };
 use crate::{Mode, Refusal, RunnerRequest, STEP_GAP, refusal};
 
@@ -20,6 +21,10 @@ pub(super) struct Tries {
     redis_chart: Option<Vec<DayBar>>,
     best: u8,
     count: u32,
+    /// The number of the present try at a call.
+    round: usize,
+    /// The moves that were taken back in this try.
+    pub(super) undos: u32,
     /// The lines of the day that are left out, if this player only runs the trial of an experiment.
     pub(super) trial_without: Option<Vec<usize>>,
 }
@@ -48,6 +53,10 @@ impl Player {
             best: tries.best,
             tries: tries.count,
             can_undo: self.can_undo(),
+            call: challenge.is_call().then(|| CallState {
+                round: tries.round,
+                nodes: actions[actions.len() - 1].knowledge.nodes(self.session.world()),
+            }),
         })
     }
 
@@ -59,7 +68,12 @@ impl Player {
         let (block, task, challenge) =
             lesson.challenge().ok_or_else(|| refusal!("this level has no challenge"))?;
         match request {
+            Begin | Retry | Restart if challenge.is_call() => {
+                let is_first = request == Restart || self.actions_in(block).is_empty();
+                self.take_call(if is_first { 0 } else { self.tasks.tries.round + 1 })?;
+            }
             Begin | Retry | Restart => {
+                self.tasks.tries.undos = 0;
                 let keeps_plan = request == Retry && challenge.pace.is_none();
                 if self.actions_in(block).is_empty() {
                     self.begin(block, challenge)?;
@@ -82,6 +96,7 @@ impl Player {
                 let mut session = self.session.clone();
                 session.run_for(STEP_GAP);
                 self.commit(Action::at(&session, block, ActionKind::Day), session);
+                self.read_replies(self.session.trace().len());
                 self.finish(block, task, challenge);
             }
             Skip => {
@@ -100,6 +115,15 @@ impl Player {
     pub fn play_way(&mut self, moves: &[WrittenMove]) -> Result<Score, (usize, Refusal)> {
         let line = self.lesson().challenge().map_or(1, |(_, task, _)| task.line);
         self.request(ChallengeRequest::Restart).map_err(|why| (line, why))?;
+        self.play_on(line, moves)
+    }
+
+    /// Plays `moves` in the present try, and ends it. An error without a move has this `line`.
+    pub(super) fn play_on(
+        &mut self,
+        line: usize,
+        moves: &[WrittenMove],
+    ) -> Result<Score, (usize, Refusal)> {
         let mut moves = moves.iter();
         loop {
             match (self.score(), moves.next()) {
@@ -129,6 +153,37 @@ impl Player {
         }
     }
 
+    /// Whether a call is under way, whose cluster the learner may not see.
+    pub fn is_on_call(&self) -> bool {
+        self.task().is_some_and(Task::is_call) && self.check_playing(self.block()).is_ok()
+    }
+
+    /// Begins the try at a call that has the number `round`.
+    pub(super) fn take_call(&mut self, round: usize) -> Result<(), Refusal> {
+        let lesson = self.lesson().clone();
+        let Some((block, _, challenge)) = lesson.challenge() else { return Ok(()) };
+        if !self.actions_in(block).is_empty() {
+            while self.take_back().is_ok() {}
+            self.tasks.actions.pop();
+        }
+
+        (self.tasks.tries.round, self.tasks.tries.undos) = (round, 0);
+        self.begin(block, &challenge.in_round(round))?;
+        self.runner.enter(block);
+        Ok(())
+    }
+
+    /// Notes in the last action what its replies have shown. Its events begin at `position`.
+    pub(super) fn read_replies(&mut self, position: usize) {
+        let [.., before, action] = &mut self.tasks.actions[..] else { return };
+        let mut knowledge = Knowledge::clone(&before.knowledge);
+        if let Some(first) = action.steps.first() {
+            let events = Vec::from_iter(self.session.trace().from(position));
+            knowledge.read_events(self.session.world(), &first.step, &events);
+        }
+        action.knowledge = knowledge.into();
+    }
+
     fn begin(&mut self, block: usize, challenge: &Challenge) -> Result<(), Refusal> {
         self.discard_experiment();
         let session = Session::try_new(challenge.setup_in(&self.lesson().front));
@@ -150,6 +205,7 @@ impl Player {
 
     /// Runs the events that are due after the last action.
     pub(super) fn after_move(&mut self, block: usize, challenge: &Challenge) {
+        let challenge = &*challenge.in_round(self.tasks.tries.round);
         let actions = self.actions_in(block);
         let (before, moves) = (moves_in(&actions[..actions.len() - 1]), moves_in(actions));
         let due = challenge.after.iter().filter(|(number, _)| before < *number && *number <= moves);
@@ -159,9 +215,10 @@ impl Player {
 
     /// Plays the day as part of the last action, and scores it. One star finishes the block.
     pub(super) fn finish(&mut self, block: usize, task: &Task, challenge: &Challenge) {
-        let began = match challenge.pace {
-            Some(_) => self.actions_in(block)[0].rested,
-            None => self.session.now(),
+        let challenge = &*challenge.in_round(self.tasks.tries.round);
+        let began = match challenge.pace.is_some() || challenge.is_call() {
+            true => self.actions_in(block)[0].rested,
+            false => self.session.now(),
         };
         let planned = self.session.clone();
         let Tries { chosen, trial_without, .. } = &self.tasks.tries;

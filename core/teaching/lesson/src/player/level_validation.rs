@@ -93,11 +93,46 @@ impl Player {
         for way in &challenge.also {
             found.extend(self.flaw_of_way(task, (way.line, &way.moves), right));
         }
+        found.extend(self.flaws_of_victims(task, challenge));
         let line = task.moves.first().map_or(task.line, |first| first.line);
         found.extend(self.flaw_of_way(task, (line, &task.moves), right));
         found.dedup();
         let failures = self.actions().iter().flat_map(|action| action.failures.clone());
         failures.map(Finding::Output).chain(found).collect()
+    }
+
+    /// Each victim of a call needs its own solution, or the learner could win without looking.
+    fn flaws_of_victims(&mut self, task: &Task, challenge: &Challenge) -> Vec<Finding> {
+        let mut found = Vec::new();
+        let mut solutions = Vec::from_iter(challenge.victims.iter().map(|it| &it.moves[..]));
+        solutions.first_mut().into_iter().for_each(|first| *first = &task.moves);
+
+        for (round, victim) in challenge.victims.iter().enumerate() {
+            let line = victim.line;
+            let mut play = |moves: &[WrittenMove]| {
+                self.take_call(round).map_err(|why| (line, why))?;
+                self.play_on(line, moves)
+            };
+            let mut add = |flaw| found.push(Finding::Task { line, flaw });
+
+            let has_all = |score: &Score| usize::from(score.stars) == Challenge::STARS;
+            let others = solutions.iter().enumerate().filter(|(other, _)| *other != round);
+            if others.filter_map(|(_, moves)| play(moves).ok()).any(|score| has_all(&score)) {
+                add(TaskFlaw::OtherSolutionWins);
+            }
+            if let Some(score) = play(&[]).ok().filter(|score| score.stars > 0) {
+                add(TaskFlaw::IdleStar(rows(&score)));
+            }
+            match play(solutions[round]) {
+                Ok(score) if has_all(&score) => {}
+                Ok(score) => add(TaskFlaw::StarMissed(rows(&score))),
+                Err(error) => found.push(refused(error)),
+            }
+
+            let failures = self.actions().iter().flat_map(|action| action.failures.clone());
+            found.extend(failures.filter(|_| round > 0).map(Finding::Output));
+        }
+        found
     }
 
     fn flaw_of_way(

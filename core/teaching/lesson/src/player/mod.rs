@@ -39,7 +39,7 @@ use hashslot_sim::session::Session;
 use hashslot_sim::step::{Line, Query};
 use serde::{Deserialize, Serialize};
 
-use crate::format::{Block, Finding, Lesson, Stage};
+use crate::format::{Block, Finding, Lesson, Stage, incident_refusal};
 use crate::guide::{Guide, Played};
 use crate::incident::Attempt;
 use crate::transcript::Output;
@@ -374,7 +374,10 @@ impl Player {
                     Refusal::with_help(message!("this step cannot run"), refusal.message())
                 })
             }
-            _ => self.execute_on_branch(line),
+            _ => match incident_refusal(line).filter(|_| self.is_on_call()) {
+                Some(refusal) => Err(refusal),
+                None => self.execute_on_branch(line),
+            },
         }
     }
 

@@ -53,7 +53,8 @@ impl Player {
         let state = self.challenge()?;
         let score =
             state.result.filter(|score| score.checks.get(star).is_some_and(|s| !s.is_met))?;
-        let (_, _, challenge) = self.lesson().challenge()?;
+        // The plan of a call lacks its questions, and its fault is no part of the day.
+        let (_, _, challenge) = self.lesson().challenge().filter(|it| !it.2.is_call())?;
         let choose = |(choice, &option): (&Decision, &usize)| Move::Choose {
             name: choice.name.clone(),
             option,

@@ -112,10 +112,14 @@ impl Player {
         }
         self.seek_present();
         let mut session = self.run_for_move(task);
+        let position = session.trace().len();
         let action =
             Action { moves, corrects, ..perform(&mut session, task, (block, kind), &steps)? };
         let printed = action.steps.iter().flat_map(|done| &done.printed).cloned().collect();
         self.commit(action, session);
+        if task.is_call() {
+            self.read_replies(position);
+        }
         match task.challenge() {
             Some(challenge) => self.after_move(block, challenge),
             None => self.choose_note(task, block),
@@ -137,7 +141,7 @@ impl Player {
         let before = std::mem::replace(&mut self.session, session);
         let snapshot = self.snapshot_with(before);
         self.tasks.snapshots.push(snapshot);
-        self.tasks.actions.push(action);
+        self.tasks.actions.push(Action { undos: self.tasks.tries.undos, ..action });
         self.revisits.choice = Choice::Latest;
         (self.tasks.is_unfit, self.tasks.line_error) = (false, None);
     }
@@ -209,7 +213,9 @@ impl Player {
         if self.counts_questions() {
             return Err(refusal!("a question cannot be taken back: go on, or try again"));
         }
+        let is_move = self.actions().last().is_some_and(|last| last.kind != ActionKind::Look);
         self.take_back()?;
+        self.tasks.tries.undos += u32::from(is_move);
 
         // The note on an earlier move of an experiment may be what has led to the dead end.
         let is_experiment = self.task().is_some_and(|task| task.experiment().is_some());

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{DayBar, Score, StarState};
 use crate::format::Move;
+use crate::incident::KnownNode;
 
 /// A request to a challenge, other than a move.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -16,8 +17,9 @@ pub enum ChallengeRequest {
     /// Ends the moves, plays the day, and scores it.
     Finish,
     /// Goes back to before a prepared day, with the plan kept, or to the start of an operated one.
+    /// A call begins anew, with its next victim.
     Retry,
-    /// Takes all moves and choices back.
+    /// Takes all moves and choices back. A call begins anew, with its first victim.
     Restart,
     /// Goes on to the end of the level.
     Skip,
@@ -48,4 +50,15 @@ pub struct ChallengeState {
     pub tries: u32,
     /// Whether there is an action to take back.
     pub can_undo: bool,
+    /// The further state of a call.
+    pub call: Option<CallState>,
+}
+
+/// A try at a call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CallState {
+    /// The 0-based number of the try, which selects its victim.
+    pub round: usize,
+    /// What the replies of this try have shown of each node.
+    pub nodes: Vec<KnownNode>,
 }

@@ -13,7 +13,7 @@ pub(crate) fn corrected_by(
     moves: &[Move],
 ) -> Option<usize> {
     // While the shop is open, or if moves trigger events, every move has had consequences.
-    if challenge.pace.is_some() || !challenge.after.is_empty() {
+    if challenge.pace.is_some() || challenge.is_call() || !challenge.after.is_empty() {
         return None;
     }
 

@@ -7,6 +7,7 @@
 //!
 //! A *challenge* is one more task, on a session of its own. The tasks before it are the *tour*.
 //! After the learner's moves (`offers`, `rules`), a `day` is played and gets a `score`.
+//! In a *call*, which is a challenge with victims, the learner sees only what they have asked.
 
 mod challenge;
 mod correction;
@@ -29,9 +30,10 @@ use hashslot_sim::Session;
 use hashslot_sim::step::{ClientName, Step};
 
 use crate::format::{Mismatch, Move};
+use crate::incident::Knowledge;
 use crate::judge::{Counters, Evidence, StepOutcome};
 use crate::workshop::{Entry, WorkshopRequest};
-pub use challenge::{ChallengeRequest, ChallengeState};
+pub use challenge::{CallState, ChallengeRequest, ChallengeState};
 pub(crate) use correction::{corrected_by, final_plan};
 pub(crate) use day::DayFault;
 pub(crate) use day::{close_shop, run_day, run_hidden};
@@ -89,6 +91,10 @@ pub struct Action {
     pub(crate) failures: Vec<Mismatch>,
     /// The request and the output, in a workshop.
     pub entry: Option<Arc<Entry>>,
+    /// The moves that the learner had taken back by then, in this try at a challenge.
+    pub(crate) undos: u32,
+    /// What the replies so far have shown, in a call.
+    pub(crate) knowledge: Arc<Knowledge>,
 }
 
 impl Action {
@@ -109,6 +115,8 @@ impl Action {
             score: None,
             failures: Vec::new(),
             entry: None,
+            undos: 0,
+            knowledge: Arc::default(),
         }
     }
 
@@ -133,7 +141,10 @@ impl Action {
 
 /// The evidence of the `actions` of one task.
 pub(crate) fn evidence<'a>(session: &'a Session, actions: &'a [Action]) -> Evidence<'a> {
+    let opening = actions.iter().take_while(|action| action.kind != ActionKind::Move);
     let counters = Counters {
+        undos: actions.last().map_or(0, |last| last.undos),
+        questions: opening.map(|action| action.steps.len()).sum(),
         began: actions.first().map(|first| first.span.0),
         moves: moves_in(actions),
         moved_keys: actions.iter().filter_map(|action| action.moved_keys).sum(),

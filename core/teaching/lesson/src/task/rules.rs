@@ -65,8 +65,9 @@ impl Board<'_> {
     /// In a challenge, a read is no move, unless asking is what the challenge is about.
     pub fn kind_of(&self, steps: &[Step]) -> ActionKind {
         let task = self.task;
-        let only_looks =
-            |step: &Step| is_free_step(step) && !step.only_waits() && !task.offers(step);
+        let only_looks = |step: &Step| {
+            is_free_step(step) && !step.only_waits() && (task.is_call() || !task.offers(step))
+        };
         let reads_are_free = task.challenge().is_some() && task.tool(Gesture::Ask).is_none();
         let answers = |step: &Step| matches!(step, Step::Answer(_) | Step::Interrupt);
         match steps.iter().all(only_looks) && reads_are_free && !steps.iter().any(answers) {

@@ -29,6 +29,13 @@ fn of_count(wanted: &Comparison, end: &Evidence) -> Option<Message> {
     let servers = || end.session.world().servers();
     Some(match wanted.measure {
         Measure::Moves => plural!(count, "You made {count} move.", "You made {count} moves."),
+        Measure::Undos if count > 0 => {
+            message!("You took a move back. A real cluster would not have let you.")
+        }
+        Measure::Questions if count == 0 => message!("You acted before you had asked anything."),
+        Measure::QuestionsTo(node) if count == 0 => {
+            message!("You acted before you had asked {node}.", node)
+        }
         Measure::Servers => {
             plural!(count, "You used {count} server.", "You used {count} servers.")
         }

@@ -247,9 +247,14 @@ impl LayoutPlan {
         LayoutPlan { columns, options, empty_machines: Vec::new(), troubled: None }
     }
 
-    /// Plans the stage of an open incident, which has only the nodes.
-    pub(crate) fn known(columns: Columns) -> LayoutPlan {
-        let options = LayoutOptions { is_known: true, ..LayoutOptions::default() };
+    /// Plans the stage of an open incident, or that of a call with its shop.
+    pub(crate) fn known(columns: Columns, has_shop: bool) -> LayoutPlan {
+        let options = LayoutOptions {
+            is_known: true,
+            has_shop,
+            has_tasks: has_shop,
+            ..LayoutOptions::default()
+        };
         LayoutPlan { columns, options, empty_machines: Vec::new(), troubled: None }
     }
 

@@ -3,11 +3,19 @@
 use hashslot_lesson::incident::KnownNode;
 use hashslot_message::{Arg, message, plural};
 
-use super::{Row, Tone};
+use super::{Row, Tone, key_count, verbatim};
 use crate::units::slot_count;
 
 pub fn rows(node: &KnownNode) -> Vec<Row> {
+    // The learner has asked for these numbers in order to compare them.
     let mut rows = Vec::new();
+    if let Some(seen) = &node.keys {
+        rows.push(Row::plain(0, key_count(seen.value)));
+    }
+    if let Some(seen) = &node.offset {
+        rows.push(Row::pair(0, message!("offset"), verbatim(seen.value)));
+    }
+
     for seen in &node.surprises {
         rows.push(Row::tag(0, Tone::Warn, seen.value.text()).or(seen.value.short_text()));
         if seen.by != node.port {

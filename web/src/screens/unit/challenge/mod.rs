@@ -85,7 +85,7 @@ pub fn ChallengeBlock(Props { unit, shown }: &Props) -> Html {
     let Some((phase, level)) = Phase::of(lesson, shown).zip(shown.task()) else {
         return html! {
             <p class="buttons" id="tour-end">
-                { begin("begin", t!("Start the challenge \u{2192}")).primary() }
+                { begin("begin", start_label(challenge.is_call())).primary() }
                 if shown.lesson.can_undo { { buttons.undo(true).html() } }
             </p>
         };
@@ -113,6 +113,11 @@ pub fn ChallengeBlock(Props { unit, shown }: &Props) -> Html {
     };
 
     html! { <div class="challenge">{ content }</div> }
+}
+
+/// The words on the button that begins a challenge.
+pub fn start_label(is_call: bool) -> String {
+    if is_call { t!("Take the call \u{2192}") } else { t!("Start the challenge \u{2192}") }
 }
 
 /// Renders the `blocks` below the challenge. They tell its solution, so they are folded until the

@@ -27,14 +27,18 @@ impl ChallengeView<'_> {
         let has_moves = !state.plan.is_empty();
         let finish = |id, label| buttons.challenge(id, label, ChallengeRequest::Finish);
         let has_shop = challenge.layers.is_none_or(|layers| layers.has(Layer::Shop));
-        let go = if has_shop { t!("Open the shop") } else { t!("Let it run") };
+        let (kind, go) = match challenge.is_call() {
+            true => (t!("You are on call"), t!("Check my repair")),
+            false if has_shop => (t!("The challenge"), t!("Open the shop")),
+            false => (t!("The challenge"), t!("Let it run")),
+        };
         let goals = state.stars.iter().enumerate().map(|(at, star)| self.live_goal(at, star));
         let choices = challenge.choices.iter().enumerate().map(|(at, one)| self.choice(at, one));
         html! {
             <>
                 <section key="challenge" id="challenge" tabindex="-1" class="card open"
-                    aria-label={t!("The challenge")}>
-                    <span class="kind">{ t!("The challenge") }</span>
+                    aria-label={kind.clone()}>
+                    <span class="kind">{ kind }</span>
                     <div class="brief">{ prose(&task.text) }</div>
                     <ul class="goals">{ for goals }</ul>
                 </section>
@@ -62,7 +66,7 @@ impl ChallengeView<'_> {
                 if is_open {
                     <p class="aside">
                         { self.skip() }
-                        if has_moves {
+                        if has_moves && !challenge.is_call() {
                             { buttons.challenge("restart", t!("Undo all moves"),
                                 ChallengeRequest::Restart).html() }
                         }
@@ -97,6 +101,11 @@ impl ChallengeView<'_> {
     }
 
     fn live_goal(&self, at: usize, star: &StarState) -> Html {
+        // In a call, only the shop and the replies may tell how the cluster is.
+        if self.challenge.is_call() {
+            return self.goal(at, Look::Open, None);
+        }
+
         let value = self.count(at, star).filter(|_| star.value != Some(0));
         self.goal(at, if star.is_broken { Look::Missed } else { Look::Open }, value)
     }
@@ -154,7 +163,7 @@ impl ChallengeView<'_> {
         Some(match star.measure? {
             Measure::MostMemory | Measure::MostRequests => format!("{count} %"),
             Measure::Stopped(_) | Measure::StoppedMasters | Measure::RestartsOf(_) => return None,
-            Measure::MastersWithoutKeys => return None,
+            Measure::MastersWithoutKeys | Measure::UnservedSlots => return None,
             Measure::TurnedAway => t!("{count} turned away", count),
             Measure::Servers => tn!(count, "{count} server", "{count} servers"),
             _ if self.challenge.stars.get(at)?.wanted.len() == 1 => count.to_string(),

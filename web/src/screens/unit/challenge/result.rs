@@ -33,6 +33,7 @@ impl ChallengeView<'_> {
             }
         };
         let label = match (is_perfect, self.is_prepared()) {
+            _ if self.challenge.is_call() => t!("Take another call"),
             (true, _) => t!("Try another way"),
             (false, true) => t!("Change my plan"),
             (false, false) => t!("Try again"),

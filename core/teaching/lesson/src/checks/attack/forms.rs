@@ -14,11 +14,13 @@ use crate::task::Operator;
 /// Rewrites one step of a solution; `None` leaves it as it is.
 type Form = fn(&Step, &World) -> Option<String>;
 
+const AS_GESTURE: &str = "as a gesture";
+
 /// The forms of a step, each with its description.
 const FORMS: [(&str, Form); 5] = [
     ("without `$`", without_dollar),
     ("with a port for each id", with_ports),
-    ("as a gesture", as_gesture),
+    (AS_GESTURE, as_gesture),
     ("at the prompt `>`", at_default_prompt),
     ("through redis-cli", through_redis_cli),
 ];
@@ -37,6 +39,11 @@ impl Attack<'_, '_> {
             (name, moves.map(line).collect::<Vec<_>>())
         };
         let mut forms: Vec<_> = FORMS.iter().map(retype).collect();
+
+        // A task that hands a command over does not speak of gestures.
+        if self.player.task().is_some_and(|it| it.tools.is_empty() && !it.commands.is_empty()) {
+            forms.retain(|(name, _)| *name != AS_GESTURE);
+        }
 
         // A challenge counts a gesture as one move, and announces that.
         let has_gesture = self.exercise.solution.iter().any(|it| !matches!(it.what, Move::Step(_)));

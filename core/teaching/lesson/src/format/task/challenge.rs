@@ -1,5 +1,7 @@
 //! The `level-challenge` block: a task with a cluster of its own, a day, and three stars.
 
+use std::borrow::Cow;
+
 use hashslot_base::{SimDuration, Slot, TextError};
 use hashslot_sim::Setup;
 use hashslot_sim::step::Step;
@@ -43,6 +45,20 @@ pub struct Challenge {
     pub also: Vec<Way>,
     /// Tempting ways that miss a star.
     pub wrong: Vec<Way>,
+    /// The places of the fault, of which each try has the next. They make the challenge a *call*.
+    #[serde(default)]
+    pub victims: Vec<Victim>,
+}
+
+/// One place of a call's fault.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Victim {
+    /// The 1-based line number.
+    pub line: usize,
+    /// The values of `<victim>`, `<victim 2>` and so on in the hidden steps.
+    pub values: Vec<String>,
+    /// Its solution. That of the first victim is the solution of the task.
+    pub moves: Vec<WrittenMove>,
 }
 
 /// A star of a challenge.
@@ -113,6 +129,25 @@ impl Challenge {
     /// The number of stars.
     pub const STARS: usize = 3;
 
+    /// Whether this is a call: the picture shows only what the learner has asked the nodes.
+    pub fn is_call(&self) -> bool {
+        !self.victims.is_empty()
+    }
+
+    /// The challenge of the try with this 0-based number, whose victim is in the hidden steps.
+    pub(crate) fn in_round(&self, round: usize) -> Cow<'_, Challenge> {
+        let Some(index) = round.checked_rem(self.victims.len()) else { return Cow::Borrowed(self) };
+        let mut filled = self.clone();
+
+        let after = filled.after.iter_mut().map(|(_, step)| step);
+        for step in filled.setup.iter_mut().chain(after).chain(&mut filled.day) {
+            for (number, value) in (1..).zip(&self.victims[index].values) {
+                step.text = step.text.replace(&Victim::variable(number), value);
+            }
+        }
+        Cow::Owned(filled)
+    }
+
     /// The cluster that the challenge begins with. Its seed is added to the lesson's, so that a
     /// test with other seeds varies it too.
     pub(crate) fn setup_in(&self, front: &FrontMatter) -> Setup {
@@ -150,5 +185,12 @@ impl Challenge {
 impl Decision {
     pub(super) fn variable(&self) -> String {
         format!("<{}>", self.name)
+    }
+}
+
+impl Victim {
+    /// The variable for the value with this 1-based number.
+    pub(super) fn variable(number: usize) -> String {
+        if number == 1 { "<victim>".to_owned() } else { format!("<victim {number}>") }
     }
 }

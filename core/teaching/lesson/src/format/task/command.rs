@@ -135,7 +135,7 @@ impl fmt::Display for CommandForm {
     }
 }
 
-fn step_of(command: &str) -> Option<Step> {
+pub(super) fn step_of(command: &str) -> Option<Step> {
     Step::parse(&format!("> {command}")).ok()
 }
 

@@ -86,6 +86,12 @@ pub enum Measure {
     PingsPerSecond,
     /// The votes that masters have granted since the task began.
     Votes,
+    /// The moves that the learner has taken back in this try at a challenge.
+    Undos,
+    /// The reads before the first move of a challenge.
+    Questions,
+    /// Those of the questions that went to one node.
+    QuestionsTo(Port),
 }
 
 impl Measure {
@@ -116,14 +122,17 @@ impl Measure {
     pub(crate) fn node(self) -> Option<Port> {
         use Measure::*;
         match self {
-            KeysOn(node) | SlotsOn(node) | RestartsOf(node) | Stopped(node) => Some(node),
+            KeysOn(node) | SlotsOn(node) | RestartsOf(node) | Stopped(node) | QuestionsTo(node) => {
+                Some(node)
+            }
             _ => None,
         }
     }
 
     /// Whether the number changes only with the learner's steps, and not as time passes.
     pub(crate) fn counts_steps(self) -> bool {
-        matches!(self, Measure::Moves | Measure::Redirects | Measure::MovedKeys)
+        use Measure::*;
+        matches!(self, Moves | Redirects | MovedKeys | Undos | Questions | QuestionsTo(_))
     }
 
     /// Whether the number never falls during a run.
@@ -139,6 +148,7 @@ impl Measure {
                 | Redirects
                 | MovedKeys
                 | RestartsOf(_)
+                | Undos
         )
     }
 }
@@ -158,14 +168,15 @@ impl fmt::Display for Measure {
 type OfNode = fn(Port) -> Measure;
 
 /// The measures whose name is followed by a port.
-const OF_NODE: [(&str, OfNode); 4] = [
+const OF_NODE: [(&str, OfNode); 5] = [
     ("keys on", Measure::KeysOn),
     ("slots on", Measure::SlotsOn),
     ("restarts of", Measure::RestartsOf),
     ("stopped", Measure::Stopped),
+    ("questions to", Measure::QuestionsTo),
 ];
 
-const NAMES: [(&str, Measure); 33] = [
+const NAMES: [(&str, Measure); 35] = [
     ("nodes", Measure::Nodes),
     ("masters", Measure::Masters),
     ("replicas", Measure::Replicas),
@@ -187,6 +198,8 @@ const NAMES: [(&str, Measure); 33] = [
     ("unconfirmed", Measure::Unconfirmed),
     ("lost", Measure::Lost),
     ("moves", Measure::Moves),
+    ("undos", Measure::Undos),
+    ("questions", Measure::Questions),
     ("servers", Measure::Servers),
     ("redirects", Measure::Redirects),
     ("moved keys", Measure::MovedKeys),

@@ -24,7 +24,7 @@ use super::{
     Block, ConditionKind, GoalCondition, Lesson, LessonStep, Markdown, Tool, Ways, is_free_step,
 };
 pub(crate) use challenge::SlotRole;
-pub use challenge::{Challenge, Decision, DecisionOption, HiddenStep, Star, Way};
+pub use challenge::{Challenge, Decision, DecisionOption, HiddenStep, Star, Victim, Way};
 pub use command::{CommandForm, Recipient};
 pub use experiment::Experiment;
 pub use gesture::{Gesture, GestureTool};
@@ -134,6 +134,18 @@ impl Task {
     /// The stars and the day, if the task is a challenge.
     pub fn challenge(&self) -> Option<&Challenge> {
         if let TaskForm::Challenge(challenge) = &self.form { Some(challenge) } else { None }
+    }
+
+    /// Whether the task is [a call](Challenge::is_call).
+    pub fn is_call(&self) -> bool {
+        self.challenge().is_some_and(Challenge::is_call)
+    }
+
+    /// The offered commands that only read, and that go to a node of the learner's choice.
+    pub fn questions(&self) -> Vec<String> {
+        let forms = self.commands.iter().filter(|form| form.to == Recipient::Chosen);
+        let reads = |line: &String| command::step_of(line).is_some_and(|it| is_free_step(&it));
+        forms.flat_map(CommandForm::instances).filter(reads).collect()
     }
 
     /// The further keys of a task that allows the whole terminal.

@@ -5,7 +5,9 @@ use hashslot_sim::step::{Name, Port};
 use hashslot_view::Layer;
 
 use super::read::condition;
-use super::{Challenge, Decision, DecisionOption, HiddenStep, SlotRole, Star};
+use super::{
+    Challenge, Decision, DecisionOption, HiddenStep, Move, SlotRole, Star, Victim, WrittenMove,
+};
 use crate::format::blocks::SourceLine;
 use crate::format::diagnostic::Diagnostics;
 use crate::format::exercise::whole;
@@ -13,9 +15,9 @@ use crate::format::front_matter::{STAGE_KEYS, read_stage, split_list};
 use crate::format::settings::{self, Keys};
 use crate::format::{Markdown, Stage, normalize};
 
-pub const KEY_NAMES: [&str; 13] = [
+pub const KEY_NAMES: [&str; 14] = [
     "cluster", "layers", "setup", "pace", "limit", "after", "day", "choice", "star", "stars",
-    "beside", "also", "wrong",
+    "beside", "also", "wrong", "victim",
 ];
 pub(super) const LIMIT_DEFAULT: u32 = 20;
 const LIMIT_MAX: u32 = 99;
@@ -59,6 +61,10 @@ impl Challenge {
                 let (name, question) = (name.to_owned(), Markdown::parse(question));
                 self.choices.push(Decision { name, question, options: Vec::new() });
             }
+            "victim" => {
+                let (line, values) = (row.number, split_list(value));
+                self.victims.push(Victim { line, values, moves: Vec::new() });
+            }
             "star" => self.stars.push(Star { text: Markdown::parse(value), wanted: Vec::new() }),
             "stars" if value.eq_ignore_ascii_case("in order") => self.has_ordered_stars = true,
             "stars" => {
@@ -99,6 +105,12 @@ impl Challenge {
             "star" => {
                 if let Some(star) = self.stars.last_mut() {
                     star.wanted.push(condition(row, text)?);
+                }
+            }
+            "victim" => {
+                let what = Move::parse(text)?;
+                if let Some(victim) = self.victims.last_mut() {
+                    victim.moves.push(WrittenMove { line: row.number, what });
                 }
             }
             _ => return Err(whole(text, format!("`{key}:` has only one line"), "join the lines")),
@@ -149,11 +161,48 @@ impl Challenge {
                 "has no day that Redis could play by itself",
                 "remove `beside:` or `pace:`",
             ),
+            (
+                self.is_call() && (self.pace.is_some() || self.is_beside_redis),
+                "is a call, which has neither a pace nor a day on Redis",
+                "remove `pace:` and `beside:`",
+            ),
             (combinations > COMBINATIONS_MAX, "has too many options", "remove a choice"),
         ];
         for (_, what, help) in faults.into_iter().filter(|(is_fault, ..)| *is_fault) {
             diagnostics.add_line(line, format!("this challenge {what}"), help);
         }
+
+        self.check_victims(diagnostics);
+        for round in 0..self.victims.len().max(1) {
+            self.in_round(round).check_steps(combinations, diagnostics);
+        }
+    }
+
+    fn check_victims(&self, diagnostics: &mut Diagnostics) {
+        let is_used = |number: usize| {
+            let mut steps = self.setup.iter().chain(&self.day);
+            steps.any(|step| step.text.contains(&Victim::variable(number)))
+        };
+
+        for (index, victim) in self.victims.iter().enumerate() {
+            let count = victim.values.len();
+            let (what, help) = if count == 0 || count != self.victims[0].values.len() {
+                ("has the wrong number of values", "give each victim as many, as in `victim: 7003`")
+            } else if !(1..=count).all(is_used) {
+                ("changes nothing", "write `<victim>`, `<victim 2>` and so on in `setup:`")
+            } else if index == 0 && !victim.moves.is_empty() {
+                ("is the first, and has the challenge's solution", "write it after `solution:`")
+            } else if index > 0 && victim.moves.is_empty() {
+                ("has no solution", "write its moves below it, indented")
+            } else {
+                continue;
+            };
+            diagnostics.add_line(victim.line, format!("this victim {what}"), help);
+        }
+    }
+
+    /// Parses the hidden steps, with each of the `combinations` of options.
+    fn check_steps(&self, combinations: usize, diagnostics: &mut Diagnostics) {
         let early = self.setup.iter().chain(self.after.iter().map(|(_, step)| step));
         let early = early.map(|step| (step, self.error_in(step, &[])));
         let day = self.day.iter().map(|step| {
