@@ -8,6 +8,7 @@ mod printer;
 mod pubsub;
 mod scripts;
 mod sessions;
+mod settings;
 mod standalone;
 mod tools;
 mod users;

@@ -14,6 +14,8 @@ pub struct Question {
     pub chapter: &'static str,
     /// The learning outcome, as one translatable sentence.
     pub answer: &'static str,
+    /// The ids of the levels that practise it.
+    pub practice: &'static [&'static str],
 }
 
 /// The questions, in order.
@@ -21,6 +23,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Slots"),
         chapter: "which-server-has-my-key",
+        practice: &["one-server-is-too-small", "where-is-my-key", "why-slots", "two-keys-at-once"],
         answer: translatable!(
             "A name gives a slot, and a table gives its owner, so growing moves only some keys."
         ),
@@ -28,6 +31,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Redirects"),
         chapter: "asking-the-wrong-server",
+        practice: &["you-are-the-client"],
         answer: translatable!(
             "A wrong server names the owner. A dead one cannot, so a client must also refresh \
              its map."
@@ -36,6 +40,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Replication"),
         chapter: "when-is-a-write-safe",
+        practice: &["lose-a-write"],
         answer: translatable!(
             "A master does not wait for its copy. That is fast, and can lose the last writes."
         ),
@@ -43,6 +48,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Gossip"),
         chapter: "how-news-travels",
+        practice: &[],
         answer: translatable!(
             "Every server keeps repeating what it knows, so a lost message only delays the news."
         ),
@@ -50,6 +56,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Failure"),
         chapter: "is-it-really-dead",
+        practice: &["why-three-masters"],
         answer: translatable!(
             "Silence proves nothing, so a majority of all masters must agree on a failure."
         ),
@@ -57,6 +64,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Failover"),
         chapter: "which-replica-takes-over",
+        practice: &["a-server-dies"],
         answer: translatable!(
             "Each master has one vote in an epoch, so two replicas cannot both win it."
         ),
@@ -64,6 +72,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Split brain"),
         chapter: "both-sides-keep-selling",
+        practice: &["sell-the-seat-twice"],
         answer: translatable!(
             "A master without a majority stops, but only after a timeout. Then the higher epoch \
              wins."
@@ -72,6 +81,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Restarts"),
         chapter: "a-server-comes-back",
+        practice: &[],
         answer: translatable!(
             "A replica copies whatever its master has, even if that master has come back empty."
         ),
@@ -79,6 +89,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Moving slots"),
         chapter: "how-keys-move",
+        practice: &["move-a-slot"],
         answer: translatable!(
             "The old owner serves the keys that it still has. For the others, ASK sends you to \
              the new one."
@@ -87,6 +98,7 @@ pub const PATH: [Question; 10] = [
     Question {
         topic: translatable!("Your rules"),
         chapter: "could-you-do-better",
+        practice: &["the-hot-key", "three-machines"],
         answer: translatable!(
             "Each rule is there for one fault and has a price, so the best design depends on \
              the job."
@@ -171,6 +183,15 @@ mod tests {
         for unit in units() {
             assert_eq!(unit.source.matches("```level-challenge").count(), 1, "{}", unit.id);
         }
+    }
+
+    #[test]
+    fn each_level_is_the_practice_of_one_chapter() {
+        let mut offered = Vec::from_iter(PATH.iter().flat_map(|it| it.practice).copied());
+        let mut levels = Vec::from_iter(practice().map(|level| level.id));
+        offered.sort();
+        levels.sort();
+        assert_eq!(offered, levels);
     }
 
     #[test]

@@ -28,7 +28,7 @@ fn player(source: &str) -> Player {
 #[test]
 fn the_day_of_redis_is_that_of_a_try_without_choices() {
     let mut player = player(&source());
-    let own = play(&mut player, &[2, 1, 1, 1]);
+    let own = play(&mut player, &[1, 1, 1, 1]);
     let idle = play(&mut player, &[]);
 
     assert_eq!(own.redis_chart.as_ref(), Some(&idle.chart));

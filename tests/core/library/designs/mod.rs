@@ -1,8 +1,10 @@
 //! The designs: the harm of each, what it says about itself, and the Redis that runs beside it.
 
+mod calls;
 mod chapters;
 mod claims;
 mod experiments;
+mod feedback;
 mod harms;
 mod last_day;
 mod narration;

@@ -122,6 +122,18 @@ fn again(unit: &Unit, client: &LabClient) -> Html {
     }
 }
 
+/// Renders the links to the levels that practise this chapter, if the course has them.
+pub fn practice(unit: &Unit) -> Option<Html> {
+    let (_, question) = path::question_of(unit.place.as_deref()?)?;
+    let is_practice = |entry: &&Entry| question.practice.contains(&entry.key.as_str());
+    let link = |entry: &Entry| html! { <a href={entry.route.href()}>{ plain(&entry.title) }</a> };
+
+    let links = Vec::from_iter(unit.course.iter().filter(is_practice).map(link));
+    (!links.is_empty()).then(|| {
+        html! { <p class="aside practice">{ t!("To practise:") }{ for links }</p> }
+    })
+}
+
 fn following(unit: &Unit) -> Option<&Entry> {
     course::next(&unit.course, unit.place.as_deref().unwrap_or_default(), &unit.lesson.front.title)
 }

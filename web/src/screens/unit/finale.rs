@@ -61,19 +61,20 @@ pub fn Finale(Props { course }: &Props) -> Html {
             <ol class="answered">{ for PATH.iter().zip(&counts).map(card) }</ol>
             <div class="ways-on">
                 <section>
-                    <h3>{ t!("Now do it for real") }</h3>
+                    <h3>{ t!("If you will run a cluster") }</h3>
                     <p>{ t!("Build a cluster with the real commands, break it and grow it.") }</p>
                     <a class="primary" onclick={&leave} href={workshop.map(|it| it.route.href())}>
                         { t!("Start the workshop \u{2192}") }
                     </a>
-                    <p>{ t!("Or check a chapter on real Redis, on your own computer:") }</p>
-                    <code>{ "hashslot replay chapter-5" }</code>
-                </section>
-                <section>
-                    <h3>{ t!("Go further") }</h3>
+                    <p>{ t!("Then find and repair outages with nothing but those commands.") }</p>
                     <a onclick={&leave} href={incident.map(|first| first.route.href())}>
                         { t!("Be on call for a broken shop") }
                     </a>
+                </section>
+                <section>
+                    <h3>{ t!("Go further") }</h3>
+                    <p>{ t!("Check a chapter on real Redis, on your own computer:") }</p>
+                    <code>{ "hashslot replay chapter-5" }</code>
                     <a href={language().path(&connect.path())}>{ t!("Connect a program") }</a>
                     <a href={practice_list()}>{ t!("Practise in short levels") }</a>
                     <a href={lesson_list()}>{ t!("All other lessons") }</a>

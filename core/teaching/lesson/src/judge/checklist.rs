@@ -164,6 +164,7 @@ fn name_of(measure: Measure) -> Message {
         Measure::MastersWithoutReplica => message!("Masters without a replica"),
         Measure::Failovers => message!("Replicas that became masters"),
         Measure::Votes => message!("Votes that were cast"),
+        Measure::HiddenKeys => message!("Keys outside their owner"),
         Measure::Undos => message!("Moves that you took back"),
         Measure::Questions => message!("Questions before your first move"),
         Measure::QuestionsTo(node) => message!("Questions to {node} before your first move", node),

@@ -88,6 +88,7 @@ impl Evidence<'_> {
                 masters().map(|(_, node)| node.own_slots().len().into()).min().unwrap_or(0)
             }
             Measure::Keys => masters().map(|(_, node)| node.keyspace().len() as u64).sum(),
+            Measure::HiddenKeys => masters().map(|(_, node)| hidden_keys(node)).sum(),
             Measure::MostKeysInSlot => {
                 masters().map(|(_, node)| most_keys_in_slot(node)).max().unwrap_or(0)
             }
@@ -138,6 +139,10 @@ pub fn moved_keys(before: &World, after: &World) -> u64 {
     let before = holders(before);
     let has_moved = |(key, port): &(Bytes, Port)| before.get(key).is_some_and(|old| old != port);
     holders(after).into_iter().filter(has_moved).count() as u64
+}
+
+fn hidden_keys(node: &Node) -> u64 {
+    count(node.keyspace().names().filter(|key| !node.own_slots().contains(slot_of_key(key))))
 }
 
 fn count(items: impl Iterator) -> u64 {

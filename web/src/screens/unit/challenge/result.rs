@@ -8,6 +8,7 @@ use yew::prelude::*;
 use super::plan_card::Look;
 use super::star_cause::StarTrial;
 use super::{ChallengeView, day_chart, plan};
+use crate::browser::files;
 use crate::browser::locale::{markup, plain, t};
 use crate::screens::unit::ending;
 use crate::widgets::prose::{inline_md, mention};
@@ -33,7 +34,7 @@ impl ChallengeView<'_> {
             }
         };
         let label = match (is_perfect, self.is_prepared()) {
-            _ if self.challenge.is_call() => t!("Take another call"),
+            _ if self.challenge.is_call() => t!("Another call"),
             (true, _) => t!("Try another way"),
             (false, true) => t!("Change my plan"),
             (false, false) => t!("Try again"),
@@ -57,6 +58,7 @@ impl ChallengeView<'_> {
                     }
                 </section>
                 <ul class="goals">{ for score.checks.iter().enumerate().map(goal) }</ul>
+                { self.settings_to_keep() }
                 if met > usize::from(score.stars) {
                     <p class="how">{ t!("You win the stars in order, from the top.") }</p>
                 }
@@ -71,6 +73,7 @@ impl ChallengeView<'_> {
                 }
                 if is_perfect {
                     { closing }
+                    { ending::practice(unit) }
                     <p class={buttons_class}>
                         { ending::next(unit, true) }{ retry.html() }
                     </p>
@@ -83,9 +86,23 @@ impl ChallengeView<'_> {
                     { plan::list(t!("Your moves"), &state.plan) }
                     if score.stars == 0 { <p class="aside">{ self.skip() }</p> }
                     { closing }
+                    { ending::practice(unit) }
                 }
             </>
         }
+    }
+
+    /// Renders the button that saves the learner's settings, if the challenge offers them.
+    fn settings_to_keep(&self) -> Option<Html> {
+        let text = self.challenge.redis_conf(&self.state.chosen)?;
+        let onclick = move |_: MouseEvent| files::save("redis.conf", &text);
+        Some(html! {
+            <p class="how">
+                <button id="save-settings" type="button" {onclick}>
+                    { t!("Save my redis.conf") }
+                </button>
+            </p>
+        })
     }
 
     /// Whether the stars rest on moves that came with a link.

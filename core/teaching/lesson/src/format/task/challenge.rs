@@ -41,6 +41,9 @@ pub struct Challenge {
     /// choice. The author makes that the day of Redis with its usual settings.
     #[serde(default)]
     pub is_beside_redis: bool,
+    /// Whether the result offers the settings of the day as a redis.conf.
+    #[serde(default)]
+    pub exports_settings: bool,
     /// Further solutions.
     pub also: Vec<Way>,
     /// Tempting ways that miss a star.

@@ -86,6 +86,8 @@ pub enum Measure {
     PingsPerSecond,
     /// The votes that masters have granted since the task began.
     Votes,
+    /// The keys on running masters in slots that these do not own.
+    HiddenKeys,
     /// The moves that the learner has taken back in this try at a challenge.
     Undos,
     /// The reads before the first move of a challenge.
@@ -176,7 +178,7 @@ const OF_NODE: [(&str, OfNode); 5] = [
     ("questions to", Measure::QuestionsTo),
 ];
 
-const NAMES: [(&str, Measure); 35] = [
+const NAMES: [(&str, Measure); 36] = [
     ("nodes", Measure::Nodes),
     ("masters", Measure::Masters),
     ("replicas", Measure::Replicas),
@@ -210,6 +212,7 @@ const NAMES: [(&str, Measure); 35] = [
     ("unserved slots", Measure::UnservedSlots),
     ("fewest slots", Measure::FewestSlots),
     ("keys", Measure::Keys),
+    ("hidden keys", Measure::HiddenKeys),
     ("most keys in a slot", Measure::MostKeysInSlot),
     ("highest epoch", Measure::HighestEpoch),
 ];

@@ -12,6 +12,7 @@ mod measure;
 mod moves;
 mod read;
 mod read_challenge;
+mod redis_conf;
 mod repairs;
 mod terminal;
 

@@ -15,9 +15,9 @@ use crate::format::front_matter::{STAGE_KEYS, read_stage, split_list};
 use crate::format::settings::{self, Keys};
 use crate::format::{Markdown, Stage, normalize};
 
-pub const KEY_NAMES: [&str; 14] = [
+pub const KEY_NAMES: [&str; 15] = [
     "cluster", "layers", "setup", "pace", "limit", "after", "day", "choice", "star", "stars",
-    "beside", "also", "wrong", "victim",
+    "beside", "also", "wrong", "victim", "export",
 ];
 pub(super) const LIMIT_DEFAULT: u32 = 20;
 const LIMIT_MAX: u32 = 99;
@@ -75,6 +75,11 @@ impl Challenge {
             "beside" => {
                 let help = "write `beside: redis`";
                 return Err(whole(value, "a day can only be compared with Redis", help));
+            }
+            "export" if value.eq_ignore_ascii_case("redis.conf") => self.exports_settings = true,
+            "export" => {
+                let help = "write `export: redis.conf`";
+                return Err(whole(value, "a challenge can only export its settings", help));
             }
             _ => return self.read_item(key, row, value),
         }
