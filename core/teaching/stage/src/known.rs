@@ -27,6 +27,8 @@ pub struct KnownCluster<'a> {
     pub nodes: &'a [KnownNode],
     /// The customers of a call, without the nodes that they ask.
     pub shop: Option<&'a Shop>,
+    /// In a call, each node with the head of its column, so that no card moves under a finger.
+    pub shards: &'a [(u16, u16)],
 }
 
 impl<'a> KnownCluster<'a> {
@@ -69,6 +71,10 @@ impl<'a> KnownCluster<'a> {
 
     /// The port at the top of the column of `node`: that of its known master, or else its own.
     fn head_of(self, node: &KnownNode) -> u16 {
+        if let Some(&(_, head)) = self.shards.iter().find(|(port, _)| *port == node.port) {
+            return head;
+        }
+
         // A replica of a replica gets a place of its own, since a column has one head.
         let master = master_of(node).and_then(|port| self.node(port));
         master.filter(|master| master_of(master).is_none()).unwrap_or(node).port
@@ -79,7 +85,9 @@ impl<'a> KnownCluster<'a> {
         let has_replica =
             |port| self.nodes.iter().any(|other| other.port != port && self.head_of(other) == port);
         let is_head = |node: &&KnownNode| {
-            role_of(node) == Some(RoleOnStage::Master) || has_replica(node.port)
+            role_of(node) == Some(RoleOnStage::Master)
+                || has_replica(node.port)
+                || self.shards.contains(&(node.port, node.port))
         };
         let unattached = self.nodes.iter().filter(|node| self.head_of(node) == node.port);
         let (mut heads, mut loose): (Vec<_>, Vec<_>) = unattached.partition(is_head);
@@ -90,7 +98,8 @@ impl<'a> KnownCluster<'a> {
 
         let mut columns: Vec<Vec<ColumnEntry>> = Vec::new();
         for (index, head) in (0..).zip(heads) {
-            let hue = (role_of(head) == Some(RoleOnStage::Master)).then_some(index);
+            let is_shard = role_of(head) == Some(RoleOnStage::Master) || !self.shards.is_empty();
+            let hue = is_shard.then_some(index);
             let replicas = self
                 .nodes
                 .iter()

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
-use std::fs;
 use std::path::Path;
+use std::{fs, thread};
 
-use hashslot_lab::path;
+use hashslot_lab::{BuiltinLesson, path};
 use hashslot_lesson::format::{Lesson, Move, Task};
 use hashslot_lesson::{Mode, Player, RunnerRequest};
 
@@ -23,7 +23,8 @@ struct Sweep<'a> {
     task: &'a Task,
     block: usize,
     feedback: Feedback,
-    needless_restarts: Vec<String>,
+    /// Each note that says "Start again" too early, with the first way to it.
+    needless_restarts: BTreeMap<String, String>,
 }
 
 impl Sweep<'_> {
@@ -50,8 +51,9 @@ impl Sweep<'_> {
         };
 
         let way = Vec::from_iter(way.iter().map(Move::to_string)).join("; ");
-        if text.contains("Start again") && self.can_be_won() {
-            self.needless_restarts.push(format!("{way}: {text}"));
+        let is_new = !self.needless_restarts.contains_key(&text);
+        if is_new && text.contains("Start again") && self.can_be_won() {
+            self.needless_restarts.insert(text.clone(), way.clone());
         }
         self.feedback.entry(text).or_default().push(way);
     }
@@ -80,34 +82,41 @@ fn describe(list: &mut String, task: &Task, feedback: &Feedback) {
     }
 }
 
+/// The list for one chapter, and its notes that tell the learner to start again without need.
+fn sweep(chapter: &BuiltinLesson) -> (String, Vec<String>) {
+    let lesson = Lesson::parse(chapter.file, chapter.source).unwrap();
+    let mut player = Player::in_mode(lesson.clone().into(), Mode::Test);
+    let (mut list, mut needless) = (format!("\nCHAPTER {}\n", chapter.location()), Vec::new());
+
+    while player.next() != RunnerRequest::Done {
+        let block = player.block();
+        match lesson.task(block).filter(|task| task.repairs().is_none()) {
+            Some(task) if task.challenge().is_some() => break,
+            Some(task) => {
+                let (feedback, needless_restarts) = Default::default();
+                let player = &mut player;
+                let mut sweep = Sweep { player, task, block, feedback, needless_restarts };
+                sweep.explore(&[]);
+
+                describe(&mut list, task, &sweep.feedback);
+                let restarts = sweep.needless_restarts.into_iter();
+                needless.extend(restarts.map(|(note, way)| format!("{way}: {note}")));
+            }
+            None => {}
+        }
+        player.test_on(&player.next());
+    }
+    (list, needless)
+}
+
 #[test]
 fn start_again_is_said_only_where_the_solution_no_longer_wins() {
-    let (mut list, mut needless) = (String::new(), Vec::new());
-    for chapter in path::units() {
-        let lesson = Lesson::parse(chapter.file, chapter.source).unwrap();
-        let mut player = Player::in_mode(lesson.clone().into(), Mode::Test);
-        writeln!(list, "\nCHAPTER {}", chapter.location()).unwrap();
+    let (lists, needless): (String, Vec<_>) = thread::scope(|scope| {
+        let sweeps = Vec::from_iter(path::units().map(|chapter| scope.spawn(|| sweep(chapter))));
+        sweeps.into_iter().map(|sweep| sweep.join().unwrap()).unzip()
+    });
 
-        while player.next() != RunnerRequest::Done {
-            let block = player.block();
-            match lesson.task(block).filter(|task| task.repairs().is_none()) {
-                Some(task) if task.challenge().is_some() => break,
-                Some(task) => {
-                    let (feedback, needless_restarts) = Default::default();
-                    let player = &mut player;
-                    let mut sweep = Sweep { player, task, block, feedback, needless_restarts };
-                    sweep.explore(&[]);
-
-                    describe(&mut list, task, &sweep.feedback);
-                    needless.extend(sweep.needless_restarts);
-                }
-                None => {}
-            }
-            player.test_on(&player.next());
-        }
-    }
-
-    fs::write(Path::new(env!("CARGO_TARGET_TMPDIR")).join("feedback.txt"), &list).unwrap();
-    assert!(list.contains("Start again"), "the sweep has found no note");
-    assert!(needless.is_empty(), "{}", needless.join("\n"));
+    fs::write(Path::new(env!("CARGO_TARGET_TMPDIR")).join("feedback.txt"), &lists).unwrap();
+    assert!(lists.contains("Start again"), "the sweep has found no note");
+    assert_eq!(needless.concat().join("\n"), "");
 }

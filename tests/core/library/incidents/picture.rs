@@ -14,7 +14,7 @@ const QUESTIONS: [&str; 5] =
 
 fn pictures(page: &mut TestLab) -> [Drawing; 2] {
     let nodes = state(page.show()).nodes;
-    let cluster = KnownCluster { nodes: &nodes, shop: None };
+    let cluster = KnownCluster { nodes: &nodes, shop: None, shards: &[] };
     [(390.0, 232.0), (866.0, 384.0)].map(|(width, height)| {
         cluster.draw(&cluster.layout(Size { width, height }), &English, &EstimatedWidths)
     })

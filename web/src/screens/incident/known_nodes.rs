@@ -26,7 +26,8 @@ pub fn KnownNodes(Props { shown, lesson }: &Props) -> Html {
         use_callback(open.setter(), |hit: Hit, open| open.set(Some(Target::Node(hit.port()))));
     let Some(nodes) = shown.known_nodes() else { return Html::default() };
 
-    let cluster = KnownCluster { nodes, shop: shown.picture.scene.shop.as_ref() };
+    let shards = shown.call().map_or(&[][..], |call| &call.shards);
+    let cluster = KnownCluster { nodes, shop: shown.picture.scene.shop.as_ref(), shards };
     let picture = size.map(|size| {
         let layout = Rc::new(cluster.layout(size));
         let drawing = cluster.draw(&layout, locale::current(), &BrowserFonts);

@@ -89,8 +89,8 @@ fn items(Props { which, shown, lesson, last_slot, option, .. }: &Props) -> Vec<I
 fn carry_out(client: &LabClient, shown: &ViewState, port: u16, effect: Effect) {
     match effect {
         Effect::Play(what) => {
-            // Whoever asks a node of an incident is likely to type the next line to it.
-            if open_incident(shown).is_some() {
+            // Whoever asks a node of an incident or a call is likely to type the next line to it.
+            if shown.known_nodes().is_some() {
                 client.dispatch(Action::Terminal(TerminalInput::Address(port)));
             }
             client.play_move(what);

@@ -1,6 +1,7 @@
 //! `Player` methods for a level's challenge: its start, its end, and further tries.
 
 use hashslot_sim::Session;
+use hashslot_view::{NodeOnStage, RoleOnStage, stage};
 
 use super::Player;
 use crate::format::{Challenge, Move, Task, WrittenMove};
@@ -23,6 +24,8 @@ pub(super) struct Tries {
     count: u32,
     /// The number of the present try at a call.
     round: usize,
+    /// The shards with which that try began.
+    shards: Vec<(u16, u16)>,
     /// The moves that were taken back in this try.
     pub(super) undos: u32,
     /// The lines of the day that are left out, if this player only runs the trial of an experiment.
@@ -55,6 +58,7 @@ impl Player {
             can_undo: self.can_undo(),
             call: challenge.is_call().then(|| CallState {
                 round: tries.round,
+                shards: tries.shards.clone(),
                 nodes: actions[actions.len() - 1].knowledge.nodes(self.session.world()),
             }),
         })
@@ -170,6 +174,12 @@ impl Player {
         (self.tasks.tries.round, self.tasks.tries.undos) = (round, 0);
         self.begin(block, &challenge.in_round(round))?;
         self.runner.enter(block);
+
+        let shard_of = |node: &NodeOnStage| match node.role {
+            RoleOnStage::Replica { of: Some(master) } => (node.port, master),
+            _ => (node.port, node.port),
+        };
+        self.tasks.tries.shards = stage(self.session.world()).nodes.iter().map(shard_of).collect();
         Ok(())
     }
 

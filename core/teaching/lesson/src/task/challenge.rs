@@ -61,4 +61,6 @@ pub struct CallState {
     pub round: usize,
     /// What the replies of this try have shown of each node.
     pub nodes: Vec<KnownNode>,
+    /// Each node with the master of its shard when the call began. An operator knows that much.
+    pub shards: Vec<(u16, u16)>,
 }

@@ -7,7 +7,9 @@ use super::{Challenge, Decision};
 
 /// The node is closed to other machines until its owner decides otherwise.
 const HEAD: &str = "\
-# Start a node in a folder of its own: redis-server redis.conf --port 7000
+# For a new practice cluster. Start each node in a folder of its own:
+#   redis-server redis.conf --port 7000
+# Never replace the file of an existing server with this one: it may then start empty.
 # Only this computer can reach it. Set a password before you change `bind`.
 bind 127.0.0.1
 cluster-enabled yes
