@@ -1,5 +1,6 @@
 //! Presenting: the order of the turns, going back, a student's idea, and the presenter's own work.
 
+use hashslot_core_tests::released_texts;
 use hashslot_core_tests::test_lab::{TestLab, killed};
 use hashslot_lab::class::{Place, step_towards};
 use hashslot_lab::presentation::{Asking, Content, Opening, PresentRequest};
@@ -226,7 +227,10 @@ fn the_chapter_is_presented_to_a_class_with_votes_and_with_redis_beside_its_desi
 
 #[test]
 fn the_answer_to_a_quiz_comes_after_the_experiment_that_settles_it() {
-    let mut lab = presenting("is-it-really-dead", Opening::AtStart);
+    let text = released_texts::lesson("5f44754d", "34-is-it-really-dead.md");
+    let mut lab = TestLab::new();
+    lab.open("mine.md", &text.source());
+    press(&mut lab, PresentRequest::Start(Opening::AtStart));
     forward_to(&mut lab, |it| matches!(it, Content::Question { .. }));
     let turns =
         forward_to(&mut lab, |it| matches!(it, Content::Question { asking: Asking::Answered, .. }));
