@@ -120,7 +120,7 @@ async fn a_learner_breaks_the_design_sees_why_and_repairs_it_on_a_laptop_and_a_p
 async fn redis_is_shown_beside_a_design_at_its_moment_on_a_laptop_and_a_phone() {
     let Some(browser) = Browser::pooled().await else { return };
     let server = FileServer::start().await;
-    let mut twin = Twin::of_lesson("both-sides-keep-selling");
+    let mut twin = Twin::of_lesson("which-server-has-my-key");
     twin.play_until(|shown| matches!(shown.lesson.ask, RunnerRequest::Quiz { .. }));
     let address = format!("{}#{}", server.url, twin.link());
 
@@ -128,13 +128,13 @@ async fn redis_is_shown_beside_a_design_at_its_moment_on_a_laptop_and_a_phone() 
         let page = browser.open(&address, screen, Theme::Light).await;
         page.find(".quiz").await;
         page.use_manual_clock().await;
-        for control in [".quiz input[value='2']", ".commit"] {
+        for control in [".quiz input[value='1']", ".commit"] {
             press_again(&page, control).await;
         }
         assert!(!page.has(".side.redis, .side-tabs").await);
 
         press_again(&page, ".continue").await;
-        page.wait_for_text(".moment.pictured", "it sells until then").await;
+        page.wait_for_text(".moment.pictured", "It always divides by").await;
         assert!(is_visible(&page, "#redis-stage").await);
         assert_eq!(is_visible(&page, "#stage").await, screen != Screen::PHONE);
         page.screenshot(&format!("experiment-{}", screen.width)).await;

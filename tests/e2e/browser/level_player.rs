@@ -115,7 +115,8 @@ pub fn gesture_of(what: &Move, task: &Task, twin: &hashslot_lesson::Player) -> G
         Move::Press { text, .. } if !text.is_empty() => Type(text.clone()),
         Move::Press { label, .. } => {
             let after = task.controls.iter().rev().position(|button| button.label == *label);
-            Press(format!(".level .choices button:nth-last-child({})", after.unwrap() + 1))
+            let place = after.unwrap() + 1;
+            Press(format!(".level .choices button:nth-last-child({place} of :not(#type-command))"))
         }
         Move::Gesture(play) => {
             let is_it = |offer: &hashslot_lesson::task::Offer| match slots(what) {

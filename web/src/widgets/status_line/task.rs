@@ -54,7 +54,7 @@ pub fn remark(shown: &ViewState, level: &TaskState) -> Html {
 pub fn caption(shown: &ViewState) -> Option<String> {
     let level = shown.task()?;
     if shown.call().is_some() {
-        return Some(t!("Each card shows the last answer that you got."));
+        return Some(t!("The cards change only when you ask."));
     }
 
     let redis = shown.picture.experiment.as_ref().and_then(|experiment| experiment.redis.as_ref());

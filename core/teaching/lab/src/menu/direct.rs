@@ -43,9 +43,9 @@ pub fn joins(shown: &ViewState) -> Vec<(u16, u16)> {
     task::cables(shown, JOINS).into_iter().map(|(ends, _)| ends).collect()
 }
 
-/// Whether a task lets the learner close or open a port.
+/// Whether a task lets the learner close a port.
 pub fn has_doors(shown: &ViewState) -> bool {
-    task::plays(shown).any(|(play, _)| matches!(play.object, Object::Service(_)))
+    task::plays(shown).any(|(play, _)| play.gesture == Gesture::ClosePort)
 }
 
 /// The move of a click on the cable between two nodes, or on its gap.

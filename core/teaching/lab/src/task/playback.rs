@@ -24,8 +24,6 @@ const DAY_FRAMES_MAX: u64 = 64;
 const MOVE_FRAMES_MAX: u64 = 36;
 /// The most frames of a wait that the learner has watched before.
 const SEEN_FRAMES_MAX: u64 = 8;
-/// The number of frames of a move in a call.
-const CALL_FRAMES: u64 = 15;
 /// The least simulated time between two frames.
 const STRIDE_MIN: SimDuration = SimDuration::from_millis(125);
 /// The display time of a beat while time flows, and the most for all beats of a clip, in ms. With
@@ -101,10 +99,9 @@ impl Workspace {
         let part =
             |length: SimDuration, parts| SimDuration::from_micros(length.micros() / parts + 1);
 
-        // A call has only its shop to watch, and a question changes nothing there.
+        // A call has no picture in which time could be watched.
         if self.player.lesson().task(last.block).is_some_and(Task::is_call) {
-            let stride = (last.kind != ActionKind::Look).then(|| part(length, CALL_FRAMES));
-            return Some(Clip { span, stride, beats: Vec::new(), decisions: Vec::new() });
+            return Some(Clip { span, stride: None, beats: Vec::new(), decisions: Vec::new() });
         }
 
         let is_challenge =

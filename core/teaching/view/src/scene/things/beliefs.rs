@@ -5,10 +5,12 @@
 
 use hashslot_base::{SimDuration, SlotRange};
 use hashslot_node::{Design, Fact, FullSyncReason, Health, Opinion, ReplicaReason, VoteRefused};
+use hashslot_sim::requests::OrderFate;
 use serde::{Deserialize, Serialize};
 
 use super::Election;
 use super::deliveries::{GOSSIP_SHOWN, learnings};
+use super::tiles::ORDERS_MAX;
 use crate::scene::{Candidacy, Context, Journal, NodeScene, Suspicion, Vote};
 use crate::{NodeOnStage, ProcessStatus, RoleOnStage};
 
@@ -150,7 +152,14 @@ fn of_resync(context: &Context, port: u16) -> Option<Belief> {
         _ => None,
     });
     let is_recent = context.world.now().since(event.at) < STEP_DOWN_SHOWN;
-    (reason? != FullSyncReason::FirstSync && is_recent).then_some(Belief::Overwritten { master })
+    if reason? == FullSyncReason::FirstSync || !is_recent {
+        return None;
+    }
+
+    // A resync from before the lost orders has nothing to do with them.
+    let mut orders = context.world.requests().orders().take(ORDERS_MAX);
+    let has_lost = orders.any(|order| order.fate == OrderFate::Lost && order.at < event.at);
+    has_lost.then_some(Belief::Overwritten { master })
 }
 
 /// The candidate that the master has last refused, if that was because of an earlier vote.

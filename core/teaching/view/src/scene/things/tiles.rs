@@ -18,7 +18,7 @@ use crate::{ProcessStatus, owner_in};
 const TILES_MAX: usize = 128;
 
 /// The most orders that a frame reads.
-const ORDERS_MAX: usize = 2_048;
+pub(super) const ORDERS_MAX: usize = 2_048;
 
 /// The keys of one node. Those of a stopped node are the ones that it had when it stopped.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
