@@ -54,10 +54,10 @@ impl Frame<'_> {
         if !due.is_empty() && !self.fits(&[&due[..], &controls].concat(), slack) {
             self.set_has_more(true);
             let page = self.first_page_of(&due);
-            // An aside may rise over the picture, rather than repeat the text on another page.
+            // An aside may cover the caption, rather than repeat the text on another page.
             let is_aside = |&index: &usize| self.parts.all[index].is_aside();
             let is_last = page == due
-                || due[page.len()..].iter().all(is_aside) && self.fits(&due, f64::INFINITY);
+                || due[page.len()..].iter().all(is_aside) && self.fits(&due, CAPTION_PX);
             if !is_last || has_exercise {
                 self.parts.show(&page);
                 set_flag(self.column, "data-exercise", false);
