@@ -32,6 +32,7 @@ async fn wins(levels: std::ops::Range<usize>, device: InputDevice, screen: Scree
                 assert_eq!(player.page.audit(id).await, Vec::<String>::new());
             }
         }
+        player.page.find("#result[data-stars]").await;
         assert!(player.has_won().await, "{id}");
         player.page.assert_fits().await;
         player.page.assert_clean().await;
