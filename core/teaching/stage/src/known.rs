@@ -23,7 +23,7 @@ const COLUMNS_MIN: usize = 3;
 /// All that a learner has found out about the nodes of an incident.
 #[derive(Clone, Copy, Debug)]
 pub struct KnownCluster<'a> {
-    /// What the replies have shown.
+    /// The node states parsed from replies.
     pub nodes: &'a [KnownNode],
     /// The customers of a call, without the nodes that they ask.
     pub shop: Option<&'a Shop>,

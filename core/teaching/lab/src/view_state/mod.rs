@@ -147,7 +147,7 @@ impl ViewState {
         state.call.as_ref().filter(|_| state.result.is_none())
     }
 
-    /// What the learner has found out about the nodes, while an incident or a call hides the rest.
+    /// The node states parsed from replies. An incident or a call shows only these.
     pub fn known_nodes(&self) -> Option<&[KnownNode]> {
         let of_incident = self.incident().filter(|it| it.is_open()).map(|it| &it.nodes[..]);
         of_incident.or_else(|| Some(&self.call()?.nodes))

@@ -59,7 +59,7 @@ pub struct ChallengeState {
 pub struct CallState {
     /// The 0-based number of the try, which selects its victim.
     pub round: usize,
-    /// What the replies of this try have shown of each node.
+    /// The node states parsed from the replies of this attempt.
     pub nodes: Vec<KnownNode>,
     /// Each node with the master of its shard when the call began. An operator knows that much.
     pub shards: Vec<(u16, u16)>,

@@ -93,7 +93,7 @@ pub struct Action {
     pub entry: Option<Arc<Entry>>,
     /// The moves that the learner had taken back by then, in this try at a challenge.
     pub(crate) undos: u32,
-    /// What the replies so far have shown, in a call.
+    /// In a call, the node states parsed from the replies so far.
     pub(crate) knowledge: Arc<Knowledge>,
 }
 
